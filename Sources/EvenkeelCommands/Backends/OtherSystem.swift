@@ -2,14 +2,9 @@ import Planning
 import Playbooks
 import Terminal
 
-/// An orchestrator that is not Kubernetes.
-enum OtherSystem: Hashable, CaseIterable {
-    case swarm
-    case compose
-    case ecs
-
+extension OtherSystem {
     /// What is said of such a cluster.
-    var words: String {
+    fileprivate var words: String {
         switch self {
         case .swarm: "is a Docker Swarm"
         case .compose: "has Compose hosts"
@@ -18,14 +13,11 @@ enum OtherSystem: Hashable, CaseIterable {
     }
 }
 
-/// An option that changes nothing on some clusters.
-struct IdleOption {
+/// An option that was given, and that only some systems can follow.
+struct SystemOption {
     /// As it is typed.
     var name: String
-    var isGiven: Bool
-    var purpose = "Kubernetes"
-    /// Where it changes nothing.
-    var systems = Set(OtherSystem.allCases)
+    var systems = Systems.kubernetes
 }
 
 extension SiteOptions {
@@ -56,67 +48,31 @@ extension SiteOptions {
     }
 
     /// - Throws: `CommandFailure` for an option that would change nothing on this cluster.
-    func requireEffect(of options: [IdleOption], _ settings: SiteSettings) throws {
+    func requireEffect(of options: [SystemOption], _ settings: SiteSettings) throws {
         guard let other = otherSystem(settings),
-            let option = options.first(where: { $0.isGiven && $0.systems.contains(other) })
+            let option = options.first(where: { $0.systems.without.contains(other) })
         else { return }
         throw CommandFailure(
-            "\(option.name): is for \(option.purpose), and this cluster \(other.words): leave it out",
+            "\(option.name): is for \(option.systems.name), and this cluster \(other.words): leave it out",
             code: .usage
         )
     }
 
-    var idleOptions: [IdleOption] {
-        [IdleOption(name: "--context", isGiven: context != nil, purpose: "a kubeconfig")]
+    var systemOptions: [SystemOption] {
+        context == nil ? [] : [SystemOption(name: "--context", systems: .withKubeconfig)]
     }
-}
-
-extension PolicyOptions {
-    var idleOptions: [IdleOption] {
-        [
-            IdleOption(name: "--rebalance", isGiven: rebalance == true),
-            IdleOption(name: "--steering", isGiven: steering == true),
-            .jobs(isGiven: jobs != nil),
-            .zones("--per-zone", isGiven: perZone != nil),
-            .zones("--one-zone-at-a-time", isGiven: oneZoneAtATime == true),
-        ]
-    }
-}
-
-extension DrainOptions {
-    var idleOptions: [IdleOption] { [.jobs(isGiven: jobs != nil)] }
 }
 
 extension OffOptions {
-    var idleOptions: [IdleOption] {
-        [
-            IdleOption(name: "--powered-off", isGiven: confirmOff != nil),
-            IdleOption(name: "--off-check", isGiven: offCheck != nil),
-        ]
+    var systemOptions: [SystemOption] {
+        (confirmOff == nil ? [] : [SystemOption(name: "--powered-off")])
+            + (offCheck == nil ? [] : [SystemOption(name: "--off-check")])
     }
 }
 
 extension RunCommand {
-    var idleOptions: [IdleOption] {
-        [
-            IdleOption(name: "--finish-upgrade", isGiven: finishUpgrade),
-            IdleOption(name: "--rollback", isGiven: rollback),
-        ]
-    }
-}
-
-extension IdleOption {
-    /// The others know nothing that ends by itself.
-    fileprivate static func jobs(isGiven: Bool) -> IdleOption {
-        IdleOption(
-            name: "--jobs",
-            isGiven: isGiven,
-            purpose: "Kubernetes and Docker Swarm",
-            systems: [.compose, .ecs]
-        )
-    }
-
-    fileprivate static func zones(_ name: String, isGiven: Bool) -> IdleOption {
-        IdleOption(name: name, isGiven: isGiven, purpose: "hosts with zones", systems: [.compose])
+    var systemOptions: [SystemOption] {
+        (finishUpgrade ? [SystemOption(name: "--finish-upgrade")] : [])
+            + (rollback ? [SystemOption(name: "--rollback")] : [])
     }
 }

@@ -9,6 +9,8 @@ import Records
 import Terminal
 import UnixSignals
 
+extension PolicySettings.Pace: ExpressibleByArgument {}
+
 struct DemoCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "demo",

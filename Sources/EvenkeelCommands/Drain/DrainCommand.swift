@@ -82,8 +82,8 @@ struct DrainCommand: AsyncParsableCommand {
         try await Failures.reporting {
             let settings = try site.settings()
             if snapshot.cluster.isEmpty {
-                let idle = options.idleOptions + off.idleOptions + site.idleOptions
-                try site.requireEffect(of: idle, settings)
+                let given = options.allowed.flags.systemOptions + off.systemOptions + site.systemOptions
+                try site.requireEffect(of: given, settings)
             }
             if off.isAsked { return try await drainOff(settings) }
             let policy = try options.policy(over: settings.policy, file: site.file, at: SystemTime().now)

@@ -1,5 +1,4 @@
 import ArgumentParser
-import Campaigns
 import ClusterModel
 import Planning
 import Playbooks
@@ -13,35 +12,11 @@ struct DrainOptions: ParsableArguments {
     )
     var timeout: Duration?
 
-    @Option(
-        help: "How many pods of a workload without a PodDisruptionBudget may be down at once: none, N or N%.",
-        transform: PolicyArguments.defaultBudget
-    )
-    var defaultBudget: DefaultBudgetArgument?
-
-    @Option(
-        help: ArgumentHelp("What to do with the pods of Jobs: evict or wait:DURATION.", valueName: "evict|wait"),
-        transform: PolicyArguments.jobs
-    )
-    var jobs: JobPolicy?
-
-    @Option(
-        name: .customLong("waive"),
-        help: ArgumentHelp(
-            "An obstacle that you accept, for example \"bare-pod shop/debug until 2026-12-24: nobody needs it\". May be given several times, on top of the settings' own.",
-            valueName: "rule subject until date: reason"
-        ),
-        transform: PolicyArguments.waiver
-    )
-    var waivers: [Waiver] = []
+    @OptionGroup var allowed: PolicyOptions<DrainFlags>
 
     /// Limits on how many nodes are out together are a campaign's: who drains a node by name has chosen.
     func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> Policy {
-        var options = PolicyOptions(parsed: ())
-        options.defaultBudget = defaultBudget
-        options.jobs = jobs
-        options.waivers = waivers
-        var policy = try options.policy(over: settings, file: file, at: now)
+        var policy = try allowed.policy(over: settings, file: file, at: now)
         policy.maxOut = .percent(100)
         policy.perZone = nil
         policy.pools = []
@@ -54,25 +29,8 @@ struct DrainOptions: ParsableArguments {
 
     @Sendable private static func duration(_ text: String) throws -> Duration {
         guard let duration = DurationText.parse(Substring(text)), duration > .zero else {
-            throw BadValue(description: "write it as 90s, 10m or 1h30m, up to 8760h")
+            throw BadValue("write it as 90s, 10m or 1h30m, up to 8760h")
         }
         return duration
-    }
-}
-
-extension PolicyOptions {
-    /// As if no option had been given.
-    fileprivate init(parsed: Void) {
-        self.init()
-        maxOut = nil
-        perZone = nil
-        pools = []
-        oneZoneAtATime = nil
-        defaultBudget = nil
-        canary = nil
-        jobs = nil
-        steering = nil
-        rebalance = nil
-        waivers = []
     }
 }

@@ -85,7 +85,7 @@ struct PlanUpgrade: PlanningCommand {
 
     @OptionGroup(title: "Nodes") var selection: SelectionOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlags>
 
     @OptionGroup(title: "Output") var detail: PlanDetailOptions
 
@@ -155,7 +155,7 @@ struct PlanService: PlanningCommand {
 
     @OptionGroup(title: "Nodes") var selection: SelectionOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlags>
 
     @OptionGroup(title: "Output") var detail: PlanDetailOptions
 
@@ -206,7 +206,7 @@ struct PlanReplace: PlanningCommand {
 
     @OptionGroup(title: "Plan") var options: PlanOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlags>
 
     @OptionGroup(title: "Output") var detail: PlanDetailOptions
 

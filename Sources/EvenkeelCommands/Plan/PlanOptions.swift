@@ -83,7 +83,7 @@ protocol PlanningCommand: AsyncParsableCommand, Sendable {
     var detail: PlanDetailOptions { get }
     var need: NeedOptions { get }
     var sudo: SudoOptions { get }
-    var policy: PolicyOptions { get }
+    var policy: PolicyOptions<PlanFlags> { get }
     var snapshot: SnapshotOptions { get }
     var site: SiteOptions { get }
 }
@@ -108,7 +108,7 @@ extension PlanningCommand {
         var campaign = try campaign(settings)
         if snapshot.cluster.isEmpty {
             try site.requireSystem(for: campaign.purpose, settings)
-            try site.requireEffect(of: self.policy.idleOptions + site.idleOptions, settings)
+            try site.requireEffect(of: self.policy.flags.systemOptions + site.systemOptions, settings)
         }
         let policy = try policy.policy(over: settings.policy, file: site.file, at: now)
         let isUpgrade = campaign.targetVersion != nil

@@ -49,7 +49,8 @@ extension LaunchingCommand {
             throw ExitCode(code)
         }
         let settings = try site.settings()
-        try site.requireEffect(of: site.idleOptions + (off?.idleOptions ?? []), settings)
+        let systemOptions = site.systemOptions + rules.flags.systemOptions + (off?.systemOptions ?? [])
+        try site.requireEffect(of: systemOptions, settings)
         let given = inputs.given(at: settings)
         // Wrong options and inputs are told before anything is asked for.
         let runRules = try rules.rules(over: settings, from: SystemTime().now)

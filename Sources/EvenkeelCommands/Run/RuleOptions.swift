@@ -14,39 +14,7 @@ struct RuleOptions: ParsableArguments {
     )
     var windows: [String] = []
 
-    @Option(help: "How many nodes must have failed before nothing new starts.")
-    var maxFailures: Int?
-
-    @Option(help: "hold: a failed node stays cordoned for you to look at; undo: its steps are taken back first.")
-    var onFailure: PolicySettings.OnFailure?
-
-    @Option(help: "What to do if the cluster has changed since the plan was made: replan the rest, or halt.")
-    var onDrift: PolicySettings.OnDrift?
-
-    @Option(
-        help: """
-            eager: a node starts as soon as its own proof holds beside those that are out and the limits allow; wave: a \
-            wave starts once the one before is done.
-            """
-    )
-    var pace: PolicySettings.Pace?
-
-    @Option(
-        help: """
-            How many more nodes may be drained while --max-out nodes are in maintenance, for example 2 or 3%; with \
-            --pace eager only.
-            """,
-        transform: PolicyArguments.drainAhead
-    )
-    var drainAhead: CountOrPercent?
-
-    @Option(
-        help: """
-            What becomes of nodes that are out when a window closes: finish them, or pause them after their present step \
-            until the next one.
-            """
-    )
-    var onWindowClose: PolicySettings.OnWindowClose?
+    @OptionGroup var flags: TableOptions<RunFlags>
 
     @Option(
         help:
@@ -57,11 +25,6 @@ struct RuleOptions: ParsableArguments {
     @Flag(help: "Exit with 6 where the run has finished, but the plan or the run left nodes out; they are named.")
     var requireAll = false
 }
-
-extension PolicySettings.OnFailure: ExpressibleByArgument {}
-extension PolicySettings.OnDrift: ExpressibleByArgument {}
-extension PolicySettings.Pace: ExpressibleByArgument {}
-extension PolicySettings.OnWindowClose: ExpressibleByArgument {}
 
 extension RuleOptions {
     /// What the settings say, where no option says otherwise.
@@ -83,20 +46,13 @@ extension RuleOptions {
     }
 
     private func policy(over settings: PolicySettings) throws -> PolicySettings {
-        var policy = settings
-        policy.maxFailures = maxFailures ?? policy.maxFailures
-        guard policy.maxFailures >= 1 else { throw CommandFailure("--max-failures must be at least 1", code: .usage) }
-        policy.onFailure = onFailure ?? policy.onFailure
-        policy.onDrift = onDrift ?? policy.onDrift
-        policy.pace = pace ?? policy.pace
-        if let drainAhead, policy.pace == .wave {
+        let policy = try flags.policy(over: settings)
+        if policy.pace == .wave, let drainAhead = try flags.policy(over: PolicySettings()).drainAhead {
             throw CommandFailure(
                 "--drain-ahead \(drainAhead): works with --pace eager only, and the pace is wave: change one of them",
                 code: .usage
             )
         }
-        policy.drainAhead = drainAhead ?? policy.drainAhead
-        policy.onWindowClose = onWindowClose ?? policy.onWindowClose
         return policy
     }
 }

@@ -63,7 +63,7 @@ struct RunCommand: LaunchingCommand {
     private func source() async throws -> PlanSource {
         if let plan { return try PlanSource.readForRun(plan) }
         let settings = try site.settings()
-        try site.requireEffect(of: idleOptions, settings)
+        try site.requireEffect(of: systemOptions, settings)
         return try await site.withBackend(settings) { backend in
             try await AfterTrial(kind: finishUpgrade ? .confirm : .back).plan(
                 on: backend,

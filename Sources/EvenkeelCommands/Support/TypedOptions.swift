@@ -37,15 +37,7 @@ extension LaunchingCommand {
 
 extension RuleOptions {
     var words: [String] {
-        windows.flatMap { ["--window", $0] }
-            + SiteOptions.pairs(
-                ("--max-failures", maxFailures.map(String.init)),
-                ("--on-failure", onFailure?.rawValue),
-                ("--on-drift", onDrift?.rawValue),
-                ("--pace", pace?.rawValue),
-                ("--drain-ahead", drainAhead.map { "\($0)" }),
-                ("--on-window-close", onWindowClose?.rawValue)
-            ) + (requireAll ? ["--require-all"] : [])
+        windows.flatMap { ["--window", $0] } + flags.words + (requireAll ? ["--require-all"] : [])
     }
 }
 

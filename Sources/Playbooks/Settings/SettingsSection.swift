@@ -46,12 +46,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
         case .node: ["match", "ssh"]
         case .nodeMatch: ["name", "label"]
         case .nodeSSH: ["host", "port", "user", "identity", "jump"]
-        case .policy:
-            [
-                "maxOut", "perZone", "pools", "oneZoneAtATime", "defaultBudget", "canary", "jobs", "skip", "steering",
-                "rebalance", "startFirst", "pullImages", "waivers", "maxFailures", "onFailure", "onDrift", "pace",
-                "drainAhead", "podsAtOnce", "onWindowClose",
-            ]
+        case .policy: PolicyOption.table.map(\.key)
         case .pool: ["label", "maxOut"]
         case .canary: ["nodes", "soak"]
         case .waiver: ["rule", "subject", "until", "reason"]

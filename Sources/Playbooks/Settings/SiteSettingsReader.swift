@@ -27,6 +27,8 @@ private enum SiteSettingsReader {
         let swarm = swarm(document, beside: kubernetes)
         let compose = compose(document, beside: kubernetes)
         let ecs = ecs(document, beside: kubernetes)
+        let given: [OtherSystem: Bool] = [.swarm: swarm.isGiven, .compose: compose.isGiven, .ecs: ecs.isGiven]
+        let others = Set(given.filter(\.value).keys)
         var settings = SiteSettings(
             cluster: cluster,
             kubernetes: kubernetes,
@@ -38,7 +40,7 @@ private enum SiteSettingsReader {
             secrets: document["secrets"]?.filePath(),
             ssh: section(document, .ssh).map(ssh) ?? SSHSettings(),
             nodes: document["nodes"]?.items(of: "entries with `match`")?.compactMap(NodeSettingsReader.entry) ?? [],
-            policy: policy(document, swarm: swarm.isGiven, compose: compose.isGiven, ecs: ecs.isGiven),
+            policy: section(document, .policy).map { PolicySettings($0, on: others) } ?? PolicySettings(),
             windows: document["windows"]?.items(of: "windows")?.compactMap { $0.window() } ?? [],
             gates: gates(document, objectives: names),
             hooks: document["hooks"]?.items(of: "hooks")?.compactMap(HookSettingsReader.hook) ?? [],
@@ -51,33 +53,10 @@ private enum SiteSettingsReader {
         )
         settings.maintenance = document["maintenance"].map(MaintenanceSettingsReader.all) ?? []
         settings.deadMachines = deadMachines(document)
-        if settings.deadMachines != nil, swarm.isGiven || compose.isGiven || ecs.isGiven {
+        if settings.deadMachines != nil, !others.isEmpty {
             document["deadMachines"]?.complain("has no effect here: it is for Kubernetes only", fix: "remove it")
         }
         return settings
-    }
-
-    /// What changes nothing on the cluster's system is refused, as the options of the same names are.
-    private static func policy(_ document: YAMLMapping, swarm: Bool, compose: Bool, ecs: Bool) -> PolicySettings {
-        guard let keys = section(document, .policy) else { return PolicySettings() }
-        let policy = PolicySettingsReader.policy(keys)
-        func refuse(_ idle: [(String, Bool)], purpose: String) {
-            for (key, isOn) in idle where isOn {
-                keys[key]?.complain("has no effect here: it is for \(purpose) only", fix: "remove it")
-            }
-        }
-        if swarm || compose || ecs {
-            let idle = [
-                ("rebalance", policy.rebalance), ("steering", policy.steering), ("startFirst", policy.startFirst),
-            ]
-            refuse(idle, purpose: "Kubernetes")
-        }
-        if compose || ecs { refuse([("jobs", policy.jobs != .evict)], purpose: "Kubernetes and Docker Swarm") }
-        if compose {
-            let idle = [("perZone", policy.perZone != nil), ("oneZoneAtATime", policy.oneZoneAtATime)]
-            refuse(idle, purpose: "hosts with zones")
-        }
-        return policy
     }
 
     private static func swarm(_ document: YAMLMapping, beside kubernetes: KubernetesSettings) -> SwarmSettings {
