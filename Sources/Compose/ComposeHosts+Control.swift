@@ -16,7 +16,6 @@ extension ComposeHosts: Backend {
 
     /// There is no API besides the hosts' own.
     package func isReady() async throws -> Bool { present.contains(where: \.isReachable) }
-    package func readNode(_ name: String) async throws -> Node? { try await snapshot().node(name) }
     package func delays(on node: String) async throws -> [String] { [] }
 
     // MARK: Following
@@ -42,9 +41,10 @@ extension ComposeHosts: Backend {
     /// Each host is asked by itself, so that one that boots keeps nobody waiting.
     package func observe() -> AsyncThrowingStream<ClusterObservation, any Error> {
         .following { tell in
-            await withTaskGroup(of: Void.self) { group in
+            try await withThrowingTaskGroup(of: Void.self) { group in
                 for link in self.links { group.addTask { await self.follow(link) } }
-                group.addTask { await self.tell(tell) }
+                let polling = Polling(every: .milliseconds(500), time: self.time)
+                while true { tell(try await polling.next { ComposeReader(hosts: self.present).cluster() }) }
             }
         }
     }
@@ -52,22 +52,8 @@ extension ComposeHosts: Backend {
     private func follow(_ link: HostLink) async {
         while !Task.isCancelled {
             let state = await look(at: link)
-            if holder.withLock({ $0 != nil }) { try? await bringHome(state, by: link) }
+            if fence.holder != nil { try? await bringHome(state, by: link) }
             try? await time.sleep(until: time.now + .seconds(1))
-        }
-    }
-
-    private func tell(_ body: (ClusterObservation) -> Void) async {
-        var known: Cluster?
-        while !Task.isCancelled {
-            let cluster = ComposeReader(hosts: present).cluster()
-            if let changes = known.flatMap({ cluster.changes(since: $0) }) {
-                if !changes.isEmpty { body(.relisted(changes)) }
-            } else {
-                body(.snapshot(cluster))
-            }
-            known = cluster
-            try? await time.sleep(until: time.now + .milliseconds(500))
         }
     }
 
@@ -81,6 +67,7 @@ extension ComposeHosts: Backend {
 
     private func close(_ link: HostLink, for owner: String) async throws -> CordonOutcome {
         let state = try await sight(of: link)
+        try await requireLease(on: link)
         guard try await isKnownToBalancer() else {
             throw ControlError.unexpected("\(link.name) stays in service: \(Self.strangeness): \(Self.introduction)")
         }
@@ -148,6 +135,7 @@ extension ComposeHosts: Backend {
         let state = try await sight(of: link)
         guard let container = state.containers.first(where: { $0.id == id }), container.isRunning else { return .gone }
         guard state.note?.isReturning == false else { return .denied(message: "\(state.name) is not in maintenance") }
+        try await requireLease(on: link)
         if let balancer, try await !balancer.letGo(of: state.name) {
             return .denied(message: "the balancer still sends users to \(state.name), or serves some there")
         }
@@ -168,6 +156,7 @@ extension ComposeHosts: Backend {
         guard let note = try await sight(of: link).note else { return .nothingToDo }
         // One that is on its way back already may be helped by anybody.
         if !note.isReturning, note.owner != owner { return .foreign(owner: note.owner) }
+        try await requireLease(on: link)
         _ = try await link.note(MaintenanceNote.returnName, [:])
         try await bringHome(await look(at: link), by: link)
         return .uncordoned

@@ -1,4 +1,4 @@
-package import ClusterModel
+import ClusterModel
 package import Ports
 
 /// What Compose hosts tell of their own health.
@@ -13,10 +13,4 @@ extension ComposeHosts: HealthSource {
         }
         return report
     }
-
-    /// An engine still knows every version of its API that it ever had.
-    package func deprecatedAPIs() async throws -> [DeprecatedAPI] { [] }
-
-    /// Nothing is deployed here: containers come back as they were.
-    package func tryTemplates() async throws -> TemplateTrial { TemplateTrial() }
 }

@@ -2,40 +2,51 @@ import ClusterModel
 import DockerEngine
 import HTTP
 package import Ports
-import Synchronization
 
 /// Keeping a second operator out: each host has a volume without data that names the run.
+///
+/// A volume cannot be changed, and the hosts share nothing else. So this lease is not renewed, and never runs out.
 extension ComposeHosts {
     private static let name = "evenkeel-lease"
     private static let holderLabel = "evenkeel.holder"
     private static let sinceLabel = "evenkeel.since"
 
     package func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
-        // A host that is down was locked before it went, or cannot be touched by anybody.
-        let awake = present.filter(\.isReachable).compactMap { link($0.name) }
-        if await isBroken(holder, on: awake) {
-            self.holder.withLock { $0 = nil }
-            return .heldBy("somebody who broke its lock", renewed: nil)
-        }
+        if fence.holder == holder { await noteLoss(of: holder) }
+        if let loser = fence.loser(holder) { return .heldBy(loser, renewed: nil) }
         var taken: [HostLink] = []
         // The same on all hosts, and as long as the holder has them: a host that comes back takes it over from the others.
         var since = "\(time.now)"
         for link in awake {
             guard let found = try? await note(holder, since: since, on: link) else { continue }
             guard found[Self.holderLabel] == holder else {
-                self.holder.withLock { $0 = nil }
+                let other = found[Self.holderLabel] ?? "somebody"
+                if fence.holder == holder { fence.lost(to: other) }
                 for link in taken { await release(link, holder) }
-                return .heldBy(
-                    found[Self.holderLabel] ?? "somebody",
-                    renewed: Instant(text: found[Self.sinceLabel] ?? "")
-                )
+                return .heldBy(other, renewed: Instant(text: found[Self.sinceLabel] ?? ""))
             }
             if taken.isEmpty { since = found[Self.sinceLabel] ?? since }
             taken.append(link)
         }
         if taken.isEmpty { throw ControlError.unreachable("no Docker engine answers") }
-        self.holder.withLock { $0 = holder }
+        fence.taken(by: holder, for: nil, at: time.now)
         return .held
+    }
+
+    /// A host that is down was locked before it went, or cannot be touched by anybody.
+    private var awake: [HostLink] { present.filter(\.isReachable).compactMap { link($0.name) } }
+
+    /// Proves, before a host is changed, that the hosts are still this run's. A client that never took the lease writes freely.
+    ///
+    /// - Throws: `ControlError` that says who has them.
+    func requireLease(on link: HostLink) async throws {
+        if let holder = fence.holder,
+            try await link.read("/volumes/\(Self.name)")["Labels"].labels[Self.holderLabel] != holder
+        {
+            // A host that was away when the lease was taken does not know of it yet: the others decide.
+            await noteLoss(of: holder)
+        }
+        if case .lost(let other) = fence.standing(at: time.now) { throw ControlError.fenced(by: other) }
     }
 
     /// Names the holder on a host that names nobody yet.
@@ -47,20 +58,20 @@ extension ComposeHosts {
         return try await link.note(Self.name, [Self.holderLabel: holder, Self.sinceLabel: since])
     }
 
-    /// Whether a run that had the hosts has none of them any more: to take them again would undo `evenkeel lock break`.
-    private func isBroken(_ holder: String, on awake: [HostLink]) async -> Bool {
-        guard self.holder.withLock({ $0 == holder }) else { return false }
-        var answers = 0
+    /// A run that has none of its hosts any more has lost the lease: to take them again would undo `evenkeel lock break`.
+    private func noteLoss(of holder: String) async {
+        var others: [String] = []
         for link in awake {
             guard let volume = try? await link.read("/volumes/\(Self.name)") else { continue }
-            if volume["Labels"].labels[Self.holderLabel] == holder { return false }
-            answers += 1
+            let seen = volume["Labels"].labels[Self.holderLabel] ?? ""
+            if seen == holder { return }
+            others.append(seen)
         }
-        return answers > 0
+        if let other = others.max() { fence.lost(to: other) }
     }
 
     package func releaseLease(holder: String) async throws {
-        self.holder.withLock { $0 = nil }
+        fence.released(by: holder)
         for link in links { await release(link, holder) }
     }
 

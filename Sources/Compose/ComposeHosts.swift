@@ -13,8 +13,7 @@ package final class ComposeHosts: Sendable {
     let balancer: (any Balancer)?
     private let addresses: [String: String]
     private let states: Mutex<[String: HostState]>
-    /// The run that has the hosts; nil without one.
-    let holder = Mutex<String?>(nil)
+    let fence = Fence()
     /// Hosts whose return this process has given up, so that it does not wait for them a second time.
     let late = Mutex<Set<String>>([])
     /// Containers that this process has started again, until their host leaves once more.

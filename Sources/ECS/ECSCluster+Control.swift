@@ -12,7 +12,6 @@ extension ECSCluster: Backend {
 
     package func identity() async throws -> String? { try await describe().clusterArn }
     package func isReady() async throws -> Bool { try await describe().status == "ACTIVE" }
-    package func readNode(_ name: String) async throws -> Node? { try await snapshot().node(name) }
 
     // MARK: Following
 
@@ -20,8 +19,8 @@ extension ECSCluster: Backend {
 
     /// ECS sends its events to queues inside AWS only, so it is asked again and again.
     package func observe() -> AsyncThrowingStream<ClusterObservation, any Error> {
-        let sight = ECSSight(self)
-        return AsyncThrowingStream { try await sight.next() }
+        let polling = Polling(every: .seconds(5), time: time)
+        return AsyncThrowingStream { try await polling.next { try await self.snapshot() } }
     }
 
     // MARK: Out and back
@@ -107,7 +106,7 @@ extension ECSCluster: Backend {
     /// All hosts of the run that has the cluster leave at once, also after a resume. Others, such as those that a person has
     /// cordoned, wait until somebody drains them.
     private func leavesWithRun(_ host: ContainerInstance) -> Bool {
-        guard let owner = host.owner, case .held(let holder) = hold.withLock({ $0 }) else { return false }
+        guard let owner = host.owner, let holder = lease.fence.holder else { return false }
         let isOurs = holder == owner || holder.hasPrefix("\(owner) ")
         return isOurs && !returned.withLock { $0.contains(host.name) }
     }

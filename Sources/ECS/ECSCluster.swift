@@ -10,18 +10,11 @@ package final class ECSCluster: Sendable {
     let api: ECSAPI
     let name: String
     let time: any Timepiece
-    let hold = Mutex<LeaseHold>(.none)
-    let leaseWatch = LeaseWatch()
+    package let lease: LeaseKeeper
     /// Hosts that this process gives back, whose note may still be there.
     let returned = Mutex<Set<String>>([])
     private let definitions = Mutex<[String: TaskDefinition]>([:])
     private let interfacesSeen = Mutex<[String: Int64]>([:])
-
-    enum LeaseHold: Hashable, Sendable {
-        case none
-        case held(by: String)
-        case lost(to: String)
-    }
 
     /// - Parameter name: the cluster's name or its ARN.
     /// - Throws: `ControlError`, one line each, also where the cluster has no hosts of its own.
@@ -37,7 +30,7 @@ package final class ECSCluster: Sendable {
     }
 
     private init(_ api: ECSAPI, _ name: String, _ time: some Timepiece) {
-        (self.api, self.name, self.time) = (api, name, time)
+        (self.api, self.name, self.time, lease) = (api, name, time, LeaseKeeper(time: time))
     }
 
     package func shutdown() async {}

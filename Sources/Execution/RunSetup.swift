@@ -126,8 +126,6 @@ extension ExecutionError: CustomStringConvertible {
         case .leaseHeld(let holder, let renewed):
             let when = renewed.map { ", renewed at \($0)" } ?? ""
             return "the cluster is taken by \(holder)\(when): wait until it ends, or until its lease runs out"
-        case .leaseLost(let holder) where holder.isEmpty:
-            return "its lock was broken: this run stopped at once and changed nothing more"
         case .takenOver(let who, let instant):
             let when = instant.map { " at \($0)" } ?? ""
             return "this run was taken over by \(who)\(when), and what is recorded here is not its latest state: "
@@ -141,8 +139,7 @@ extension ExecutionError: CustomStringConvertible {
             return
                 "the cluster keeps a copy of a run that this release cannot read, so another machine may have continued "
                 + "this run: nothing was changed; use the newest release of Evenkeel that works on this cluster"
-        case .leaseLost(let holder):
-            return "the cluster was taken over by \(holder): this run stopped at once and changed nothing more"
+        case .leaseLost(let holder): return Fence.loss(to: holder)
         }
     }
 }

@@ -65,6 +65,7 @@ extension Backend {
 }
 
 extension Backend {
+    package func readNode(_ name: String) async throws -> Node? { try await snapshot().node(name) }
     package func leaseTaken() async throws -> Instant? { try await lock()?.acquired }
 
     package func uncordon(node: String, owner: String) async throws -> UncordonOutcome {

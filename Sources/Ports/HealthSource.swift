@@ -15,9 +15,12 @@ package protocol HealthSource: Sendable {
     func tryTemplates() async throws -> TemplateTrial
 }
 
+/// Only Kubernetes retires versions of its API, keeps its configuration where everybody can read it, and judges pods before it
+/// makes them.
 extension HealthSource {
-    /// Only Kubernetes keeps it where everybody can read it.
+    package func deprecatedAPIs() async throws -> [DeprecatedAPI] { [] }
     package func configuration() async throws -> UpgradeEvidence { UpgradeEvidence() }
+    package func tryTemplates() async throws -> TemplateTrial { TemplateTrial() }
 }
 
 /// Whether the server would still take the pods that workloads make.

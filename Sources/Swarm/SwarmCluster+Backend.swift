@@ -1,4 +1,3 @@
-package import ClusterModel
 import DockerEngine
 import HTTP
 import Ports
@@ -12,6 +11,4 @@ extension SwarmCluster: Backend {
     package func isReady() async throws -> Bool {
         try await api.exchange(.GET, "/swarm", patience: .zero).isSuccess
     }
-
-    package func readNode(_ name: String) async throws -> Node? { try await snapshot().node(name) }
 }

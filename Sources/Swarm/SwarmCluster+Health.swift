@@ -1,4 +1,4 @@
-package import ClusterModel
+import ClusterModel
 import DockerEngine
 package import Ports
 
@@ -16,10 +16,4 @@ extension SwarmCluster: HealthSource {
         report.troubles = SwarmTroubles(state, nodes: cluster.nodes, isTaken: isTaken).all
         return report
     }
-
-    /// An engine still knows every version of its API that it ever had.
-    package func deprecatedAPIs() async throws -> [DeprecatedAPI] { [] }
-
-    /// A swarm takes every service that it can store.
-    package func tryTemplates() async throws -> TemplateTrial { TemplateTrial() }
 }

@@ -60,7 +60,7 @@ extension SwarmCluster {
         let isAwaited = try await state().hasWaitingTask
         var outcome = UncordonOutcome.nothingToDo
         try await changeHost(host.id) { host in
-            if host.isResting || host.isFresh && self.hold.holder != nil { return nil }
+            if host.isResting || host.isFresh && self.lease.fence.holder != nil { return nil }
             let present = host.labels[SwarmNode.ownerLabel]
             if host.availability == .active {
                 return present == nil && !host.isFresh ? nil : host.spec(.active, owner: nil)
@@ -71,12 +71,14 @@ extension SwarmCluster {
             }
             outcome = .uncordoned
             // Only who has the lease is still here when the rest is over.
-            guard host.availability == .drain, self.hold.holder != nil else { return host.spec(.active, owner: nil) }
+            guard host.availability == .drain, self.lease.fence.holder != nil else {
+                return host.spec(.active, owner: nil)
+            }
             let end = self.time.now + Self.rest
             return isAwaited
                 ? host.spec(.active, owner: nil, opensAt: end) : host.spec(.pause, owner: owner, opensAt: end)
         }
-        if hold.holder == nil { try await giveBackServices(ServiceLoan.homeLabel, host.id) }
+        if lease.fence.holder == nil { try await giveBackServices(ServiceLoan.homeLabel, host.id) }
         return outcome
     }
 
@@ -90,7 +92,7 @@ extension SwarmCluster {
     }
 
     package func settle() async throws {
-        while hold.loser == nil {
+        while !lease.fence.isLost {
             let state = try await state()
             try await tend(state, isEnd: true)
             if returning(in: state).isEmpty { return try refuseLate(in: state) }

@@ -4,84 +4,63 @@ import Foundation
 import HTTP
 package import Ports
 
-extension SwarmCluster {
-    package func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
-        if let loser = hold.loser { return .heldBy(loser, renewed: nil) }
-        while true {
-            if let outcome = try await takeLease(holder, duration) { return outcome }
-            try await time.sleep(until: time.now + LeaseWatch.pause)
-        }
-    }
+extension SwarmCluster: LeasingBackend {
+    package var leaseStore: any LeaseStore { ConfigLease(cluster: self) }
 
-    /// - Returns: nil where somebody has it who seems to be gone, so that it must be looked at again.
-    private func takeLease(_ holder: String, _ duration: Duration) async throws -> LeaseOutcome? {
-        try await persist {
-            let now = self.time.now
-            let seen = try await self.lease()
-            if self.hold.holder == holder, seen?.holder != holder {
-                self.hold.lost(to: seen?.holder ?? "")
-                return .heldBy(seen?.holder ?? "", renewed: seen?.renewed)
-            }
-            switch self.leaseWatch.verdict(on: seen?.lock(at: now), for: holder, at: now, now: now) {
-            case .free: break
-            case .doubtful: return nil
-            case .taken: return .heldBy(seen?.holder ?? "", renewed: seen?.renewed)
-            }
-            let lease = seen?.taken(by: holder, for: duration, at: now)
-            try await self.put(lease ?? SwarmLease(holder: holder, for: duration, at: now))
-            self.hold.taken(by: holder)
-            return .held
-        }
-    }
+    /// The run that has the swarm by this client, without the machine where it is at work; nil for none.
+    var holdingRun: String? { lease.fence.holder.map { String($0.prefix { $0 != " " }) } }
+}
 
-    package func releaseLease(holder: String) async throws {
-        hold.released(by: holder)
-        try await giveBackLease(of: holder)
-    }
+/// The swarm's lease: the labels of a config which no service uses. Each write names the version that it replaces, and two of
+/// one name cannot be made.
+struct ConfigLease: LeaseStore {
+    private static let name = "evenkeel-lease"
+    /// A config has to hold something; this cannot be changed afterwards.
+    private static let content = "Its labels say which run of evenkeel has the swarm."
 
-    package func lock() async throws -> ClusterLock? {
-        guard let lease = try await lease(), !lease.holder.isEmpty else { return nil }
-        return lease.lock(at: time.now)
-    }
+    let cluster: SwarmCluster
+    /// How long all managers may be silent.
+    var patience = ManagerAPI.patience
 
-    package func breakLock(of holder: String) async throws -> String? {
-        if let lock = try await lock(), lock.holder != holder { return lock.holder }
-        try await giveBackLease(of: holder)
-        return nil
-    }
-
-    /// Proves, before a write, that the swarm is still this run's. Who never took the lease writes freely.
-    func requireLease(patience: Duration = ManagerAPI.patience) async throws {
-        if hold.loser == nil {
-            guard let holder = hold.holder else { return }
-            let present = try await lease(patience: patience)?.holder ?? ""
-            if present == holder { return }
-            hold.lost(to: present)
-        }
-        let loser = hold.loser ?? ""
-        let thief = loser.isEmpty ? "its lock was broken" : "the swarm was taken over by \(loser)"
-        throw ControlError.refused("\(thief): this run stopped at once and changed nothing more")
-    }
-
-    private func lease(patience: Duration = ManagerAPI.patience) async throws -> SwarmLease? {
+    func read() async throws -> (terms: LeaseTerms?, stored: JSONValue?) {
         // The filter also finds longer names.
-        try await list("/configs", where: ["name": [SwarmLease.name]], patience: patience)
-            .compactMap { SwarmLease($0) }.first
+        let configs = try await cluster.list("/configs", where: ["name": [Self.name]], patience: patience)
+        guard let config = configs.first(where: { $0["Spec"]["Name"].text == Self.name }) else { return (nil, nil) }
+        let labels = config["Spec"]["Labels"].labels
+        let terms = LeaseTerms(
+            holder: labels["evenkeel.holder"] ?? "",
+            acquired: labels["evenkeel.acquired"].flatMap { Instant(text: $0) },
+            renewed: labels["evenkeel.renewed"].flatMap { Instant(text: $0) },
+            duration: .seconds(labels["evenkeel.seconds"].flatMap { Int($0) } ?? 0)
+        )
+        return (terms, config)
     }
 
-    private func put(_ lease: SwarmLease) async throws {
-        let path = lease.config.map { "/configs/\($0.id)/update?version=\($0.version)" } ?? "/configs/create"
-        let answer = try await api.exchange(.POST, path, try lease.spec.data)
+    func write(_ terms: LeaseTerms, over config: JSONValue?) async throws {
+        var labels: [String: JSONValue] = [
+            "evenkeel.holder": .string(terms.holder),
+            "evenkeel.seconds": .string("\(terms.duration.components.seconds)"),
+        ]
+        labels["evenkeel.acquired"] = terms.acquired.map { .string("\($0)") }
+        labels["evenkeel.renewed"] = terms.renewed.map { .string("\($0)") }
+        let spec = JSONValue.object([
+            "Name": .string(Self.name), "Labels": .object(labels),
+            "Data": .string(Data(Self.content.utf8).base64EncodedString()),
+        ])
+        let path = config.map { "/configs/\($0["ID"].text)/update?version=\($0["Version"]["Index"].count)" }
+        let answer = try await cluster.api.exchange(.POST, path ?? "/configs/create", try spec.data, patience: patience)
         // Somebody has made it, or taken it away, since it was looked for.
         if answer.isConflict || answer.status == 409 || answer.status == 404 { throw Conflict() }
         guard answer.isSuccess else { throw ControlError.unexpected("the lease cannot be written: \(answer.message)") }
     }
 
-    private func giveBackLease(of holder: String) async throws {
-        guard let lease = try await lease(), lease.holder == holder, let config = lease.config else { return }
-        let answer = try await api.exchange(.DELETE, "/configs/\(config.id)")
+    func clear(_ config: JSONValue?) async throws {
+        guard let config else { return }
+        let answer = try await cluster.api.exchange(.DELETE, "/configs/\(config["ID"].text)")
         guard answer.isSuccess || answer.status == 404 else {
             throw ControlError.unexpected("the lease cannot be given back: \(answer.message)")
         }
     }
+
+    func retrying<Value>(_ body: () async throws -> Value) async throws -> Value { try await cluster.persist(body) }
 }

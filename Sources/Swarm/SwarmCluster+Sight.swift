@@ -29,28 +29,16 @@ extension SwarmCluster {
         .following { try await self.follow($0) }
     }
 
-    private func follow(_ tell: @Sendable (ClusterObservation) -> Void) async throws {
-        var known: Cluster?
+    private func follow(_ tell: @escaping @Sendable (ClusterObservation) -> Void) async throws {
+        let polling = Polling(every: .seconds(1), time: time)
         while true {
-            let began = time.now
-            do {
+            try await polling.poll(telling: tell) { saw in
                 let state = try await state(patience: Self.blindness)
                 let cluster = SwarmReader(state).cluster()
                 sight.withLock { $0 = cluster }
-                if let changes = known.flatMap({ cluster.changes(since: $0) }) {
-                    if !changes.isEmpty { tell(.relisted(changes)) }
-                } else {
-                    tell(.snapshot(cluster))
-                }
-                known = cluster
-                if hold.holder != nil { try await tend(state) }
-            } catch ControlError.unreachable(let reason) {
-                if known != nil { tell(.interrupted(reason: reason)) }
-                known = nil
+                saw(cluster)
+                if lease.fence.holder != nil { try await tend(state) }
             }
-            // A big swarm is asked less often.
-            let pause = max(.seconds(1), time.now.since(began) * 2)
-            try await time.sleep(until: time.now + pause)
         }
     }
 
@@ -72,7 +60,7 @@ extension SwarmCluster {
             try await changeHost(host.id, patience: patience) { $0.isFresh ? $0.spec(.active, owner: nil) : nil }
         }
         for service in state.services {
-            for loan in state.dueLoans(of: service, for: hold.run, rested: Set(rested.map(\.id))) {
+            for loan in state.dueLoans(of: service, for: holdingRun, rested: Set(rested.map(\.id))) {
                 try await giveBackServiceAtOnce(service.id, loan.label, loan.host, patience)
             }
             if hasStalled(service, state) {

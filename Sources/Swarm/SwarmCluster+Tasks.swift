@@ -21,7 +21,7 @@ extension SwarmCluster {
             return .denied(message: "\(host.hostName) is not paused")
         }
         // The host may be somebody else's, and what is lent for it is not.
-        let owner = hold.run ?? host.labels[SwarmNode.ownerLabel] ?? "evenkeel"
+        let owner = holdingRun ?? host.labels[SwarmNode.ownerLabel] ?? "evenkeel"
         if service.mode == .job { return try await stopJob(task, of: service, on: host) }
         if let refusal = service.refusalInUpdate { return refusal }
         var departure = departure(of: service, uid)

@@ -13,8 +13,7 @@ package final class SwarmCluster: Sendable {
     let time: any Timepiece
     /// Nil where only the managers can be reached.
     let engines: (any HostEngines)?
-    let hold = LeaseHold()
-    let leaseWatch = LeaseWatch()
+    package let lease: LeaseKeeper
     /// What was seen last by whoever follows the swarm.
     let sight = Mutex<Cluster?>(nil)
     /// Services whose move had stopped when they were seen last, and who made no new try by themselves.
@@ -55,6 +54,7 @@ package final class SwarmCluster: Sendable {
         self.api = api
         self.engines = engines
         self.time = time
+        lease = LeaseKeeper(time: time)
     }
 
     package func shutdown() async { await api.close() }
@@ -166,7 +166,7 @@ extension SwarmCluster {
     /// - Returns: false where what is to be changed is gone.
     /// - Throws: `Conflict`, `ControlError`.
     private func write(_ path: String, _ spec: JSONValue, _ patience: Duration) async throws -> Bool {
-        try await requireLease(patience: patience)
+        try await lease.require(in: ConfigLease(cluster: self, patience: patience))
         let answer = try await api.exchange(.POST, path, try spec.data, patience: patience)
         if answer.isConflict { throw Conflict() }
         if answer.status == 404 { return false }

@@ -130,7 +130,7 @@ struct FenceTests {
 
     @Test func `another name that a watch shows makes the next write look`() async throws {
         try await Self.holding([Self.lease("run-2", renewed: LeapTime().now)]) { client, api, _ in
-            client.fence.saw("run-2")
+            client.lease.fence.saw("run-2")
             await #expect(throws: ControlError.self) { try await client.evict(pod: Self.pod, uid: "u") }
             #expect(api.requests(Self.evict).isEmpty)
         }
@@ -138,7 +138,7 @@ struct FenceTests {
 
     @Test func `a watch that brings old news only costs a look`() async throws {
         try await Self.holding([Self.lease("run-1", renewed: LeapTime().now)]) { client, _, _ in
-            client.fence.saw("run-0")
+            client.lease.fence.saw("run-0")
             let seen4 = try await client.evict(pod: Self.pod, uid: "u")
             #expect(seen4 == .admitted)
         }

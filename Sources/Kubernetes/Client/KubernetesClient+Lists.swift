@@ -25,7 +25,7 @@ extension KubernetesClient {
 
     func listEverything() async throws -> Listing {
         let (all, versions) = try await gatherEverything()
-        let tracer = Tracer(all, fence: fence)
+        let tracer = Tracer(all, fence: lease.fence)
         let cluster = all.cluster()
         starters.withLock { $0 = Set(cluster.pods.lazy.filter(\.startsFirst).compactMap(\.workload)) }
         return Listing(cluster: cluster, tracer: tracer, versions: versions)

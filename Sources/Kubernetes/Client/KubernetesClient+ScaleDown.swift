@@ -1,5 +1,6 @@
 import ClusterModel
 import HTTP
+import Ports
 
 /// Keeping autoscalers from a node that is in work: an empty, cordoned node is what they look for.
 extension KubernetesClient {

@@ -15,13 +15,11 @@ package final class KubernetesClient: Sendable {
     package let context: String
     /// Single pods start elsewhere before they end here, where nothing speaks against it.
     let startsFirst: Bool
-    let fence = Fence()
+    package let lease: LeaseKeeper
     /// Deployments whose single pod is to leave only when another one is Ready, as they were listed last.
     let starters = Mutex<Set<WorkloadID>>([])
     /// Of workloads that events were written for.
     let workloadUIDs = Mutex<[WorkloadID: String]>([:])
-    let renewal = LeaseRenewal()
-    let leaseWatch = LeaseWatch()
 
     var time: any Timepiece { persistence.time }
 
@@ -94,6 +92,7 @@ package final class KubernetesClient: Sendable {
         self.evictionVersion = evictionVersion
         self.context = context
         self.startsFirst = startsFirst
+        lease = LeaseKeeper(time: persistence.time, freshness: Self.leaseFreshness)
     }
 
     /// Closes all connections; the client is of no use afterwards.

@@ -3,13 +3,9 @@ import Ports
 
 /// A `coordination.k8s.io/v1` Lease, as far as it matters here.
 struct Lease: Hashable {
-    /// Empty for nobody.
-    var holder = ""
+    var terms = LeaseTerms(holder: "", acquired: nil, renewed: nil, duration: .zero)
     /// Empty for a lease that is still to be created.
     var resourceVersion = ""
-    var acquired: Instant?
-    var renewed: Instant?
-    var duration: Duration = .zero
     var transitions = 0
 
     init() {}
@@ -23,41 +19,25 @@ struct Lease: Hashable {
                 resourceVersion = head.resourceVersion
             case "spec":
                 let spec = try cursor.map()
-                holder = spec["holderIdentity"] ?? ""
-                duration = .seconds(spec["leaseDurationSeconds"].flatMap { Int($0) } ?? 0)
-                acquired = spec["acquireTime"].flatMap { Instant(text: $0) }
-                renewed = spec["renewTime"].flatMap { Instant(text: $0) }
+                terms.holder = spec["holderIdentity"] ?? ""
+                terms.duration = .seconds(spec["leaseDurationSeconds"].flatMap { Int($0) } ?? 0)
+                terms.acquired = spec["acquireTime"].flatMap { Instant(text: $0) }
+                terms.renewed = spec["renewTime"].flatMap { Instant(text: $0) }
                 transitions = spec["leaseTransitions"].flatMap { Int($0) } ?? 0
             default: try cursor.skip()
             }
         }
     }
 
-    func lock(at now: Instant) -> ClusterLock {
-        ClusterLock(holder: holder, acquired: acquired, renewed: renewed, duration: duration, at: now)
-    }
-
-    func taken(by wanted: String, for duration: Duration, at now: Instant) -> Lease {
-        var lease = self
-        if holder != wanted {
-            lease.holder = wanted
-            lease.acquired = ClusterLock.nextAcquisition(after: acquired, at: now)
-            if !resourceVersion.isEmpty { lease.transitions += 1 }
-        }
-        lease.renewed = now
-        lease.duration = max(duration, .seconds(1))
-        return lease
-    }
-
     var json: String {
         let condition = resourceVersion.isEmpty ? "" : ",\"resourceVersion\":\(quoted(resourceVersion))"
-        let times = [("acquireTime", acquired), ("renewTime", renewed)].compactMap { name, instant in
+        let times = [("acquireTime", terms.acquired), ("renewTime", terms.renewed)].compactMap { name, instant in
             instant.map { ",\"\(name)\":\"\(Self.micro($0))\"" }
         }
         return """
             {"apiVersion":"coordination.k8s.io/v1","kind":"Lease",\
             "metadata":{"name":"evenkeel","namespace":"kube-system"\(condition)},\
-            "spec":{"holderIdentity":\(quoted(holder)),"leaseDurationSeconds":\(duration.components.seconds),\
+            "spec":{"holderIdentity":\(quoted(terms.holder)),"leaseDurationSeconds":\(terms.duration.components.seconds),\
             "leaseTransitions":\(transitions)\(times.joined())}}
             """
     }

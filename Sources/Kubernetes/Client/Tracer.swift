@@ -1,4 +1,5 @@
 import ClusterModel
+import Ports
 import Synchronization
 
 /// Works out what watched objects mean together: pods and their owners, claims and their volumes.

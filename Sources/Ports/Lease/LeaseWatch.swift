@@ -1,4 +1,4 @@
-package import ClusterModel
+import ClusterModel
 import Synchronization
 
 /// How long one candidate has seen somebody else's lease without a renewal.
@@ -6,8 +6,8 @@ import Synchronization
 /// The clocks of two machines may differ by more than a lease lives, so the times in it do not tell whether its holder is alive.
 /// Kubernetes' own leader election (`client-go/tools/leaderelection`) counts from the moment at which the candidate saw the
 /// last renewal, and so does this.
-package final class LeaseWatch: Sendable {
-    package enum Verdict: Hashable, Sendable {
+final class LeaseWatch: Sendable {
+    enum Verdict: Hashable, Sendable {
         /// Nobody has it, or its holder is gone.
         case free
         /// Its holder seems to be gone: it has to be watched a little longer.
@@ -29,15 +29,15 @@ package final class LeaseWatch: Sendable {
     private let sight = Mutex<Sight?>(nil)
 
     /// How often a doubtful lease is looked at.
-    package static let pause: Duration = .seconds(2)
+    static let pause: Duration = .seconds(2)
 
-    package init() {}
+    init() {}
 
     /// - Parameters:
     ///   - lock: as it was read just now, judged by `shared`; nil where there is none.
     ///   - shared: the time by the clock that all candidates have in common, as far as there is one.
     ///   - now: the time by this machine's clock.
-    package func verdict(
+    func verdict(
         on lock: ClusterLock?,
         for holder: String,
         at shared: Instant,
@@ -63,11 +63,5 @@ package final class LeaseWatch: Sendable {
 extension ClusterLock {
     fileprivate func isSameRenewal(as other: ClusterLock) -> Bool {
         holder == other.holder && acquired == other.acquired && renewed == other.renewed
-    }
-
-    /// When a new holder takes the lock: later than the last one, whatever the clock says. So whoever has an earlier time has lost
-    /// it.
-    package static func nextAcquisition(after last: Instant?, at now: Instant) -> Instant {
-        last.map { max(now, $0 + .milliseconds(1)) } ?? now
     }
 }
