@@ -60,6 +60,7 @@ let package = Package(
         room("Planning", ["ClusterModel", "Releases"]),
         room("Rollout", ["ClusterModel", "Planning"]),
         room("Reliability", ["ClusterModel"]),
+        room("Scheduling", ["ClusterModel"]),
 
         // Boundary: what people write, and what the machine needs of the world.
         room("Playbooks", ["ClusterModel", yams]),
@@ -105,7 +106,7 @@ let package = Package(
             "Rehearsal",
             [
                 "ClusterModel", "Execution", "Planning", "Playbooks", "Ports", "Reliability", "Reporting", "Rollout",
-                heap,
+                "Scheduling", heap,
             ]
         ),
         room(
@@ -150,7 +151,7 @@ let package = Package(
         ),
         room(
             "Practice",
-            ["ClusterModel", deque, heap, nioCore, nioHTTP1, nioPosix, subprocess, systemPackage],
+            ["ClusterModel", "Scheduling", deque, heap, nioCore, nioHTTP1, nioPosix, subprocess, systemPackage],
             embedded: ["hosts", "swarm", "tour", "waiting"].map { "Engines/\($0).sh" }
         ),
 

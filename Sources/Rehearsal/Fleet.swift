@@ -156,13 +156,18 @@ package struct Fleet: Sendable {
         if !place(pod) {
             pending.insert(pod)
             changes.append(.pod(present[pod]))
+        } else if ground.neighbours.hasAny(pod) {
+            placePending()
         }
     }
 
     // MARK: Pods that come
 
     mutating func placePending() {
+        let before = pending.count
         for pod in pending.sorted() where place(pod) { pending.remove(pod) }
+        // One that has found a place may be what another waits for.
+        if pending.count < before, pending.contains(where: ground.neighbours.hasAny) { placePending() }
     }
 
     private mutating func place(_ pod: Int) -> Bool {

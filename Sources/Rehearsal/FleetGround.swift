@@ -21,17 +21,15 @@ package struct FleetGround: Sendable {
     private(set) var budgets: [FleetBudget] = []
     /// By pod: the rules that say where it may run, as a place in `masks`.
     private(set) var rules: [Int] = []
-    private(set) var masks: [PlaceMask] = []
+    /// By node: whether it may take such a pod, room and other pods aside.
+    private(set) var masks: [[Bool]] = []
+    private(set) var neighbours = FleetNeighbours()
     /// By workload.
     package private(set) var replicas: [Int] = []
     /// By workload, `NAMESPACE/NAME`.
     package private(set) var names: [String] = []
-    /// No two of its pods may share a node.
-    private(set) var standsAlone: [Bool] = []
     /// By node: workloads whose only pod no drain moves; it is down as long as the machine.
     private(set) var anchored: [Int: [Int]] = [:]
-    /// By workload: by how many pods a node, and a zone, may be ahead of the emptiest one; nil for any number.
-    private(set) var skews: [(node: Int?, zone: Int?)] = []
 
     private let restartingMachines: Set<PodID>
     private let resources: [String]
@@ -58,14 +56,16 @@ package struct FleetGround: Sendable {
         let resources = resources
         room = cluster.nodes.map { Self.amounts($0.allocatable, resources) }
         var workloads: [String: Int] = [:]
-        var masksByRules: [PlaceMask.Rules: Int] = [:]
+        var masksByRules: [PlaceRules: Int] = [:]
         let images = ImageCensus(cluster)
         // Those of DaemonSets count as well, though nobody evicts them.
         var selected = Array(repeating: 0, count: cluster.budgets.count)
-        for (pod, selecting) in zip(cluster.pods, Self.budgets(in: cluster)) where !pod.isFinished {
+        let places = zip(Self.budgets(in: cluster), cluster.rowNumbers)
+        for (pod, (selecting, row)) in zip(cluster.pods, places) where !pod.isFinished {
             guard let node = pod.node.flatMap({ nodeNumbers[$0] }) else { continue }
             for budget in selecting { selected[budget] += 1 }
             let needs = Self.amounts(pod.requests, resources)
+            neighbours.add(pod.role == .stays ? .staying(pod, node: node) : .moving(pods.count), pod, row: row)
             if pod.role == .stays {
                 for column in needs.indices { room[node][column] -= needs[column] }
                 continue
@@ -75,10 +75,10 @@ package struct FleetGround: Sendable {
             if number == replicas.count { addWorkload(of: pod) }
             workloads[name] = number
             replicas[number] += 1
-            let rules = PlaceMask.Rules(of: pod, needing: images.needs(of: pod), in: cluster)
+            let rules = PlaceRules(of: pod, needing: images.needs(of: pod), in: cluster)
             if masksByRules[rules] == nil {
                 masksByRules[rules] = masks.count
-                masks.append(PlaceMask(rules, cluster.nodes))
+                masks.append(cluster.nodes.map(rules.admit))
             }
             pods.append(pod)
             self.needs.append(needs)
@@ -87,6 +87,7 @@ package struct FleetGround: Sendable {
             budget.append(selecting.first)
             self.rules.append(masksByRules[rules] ?? 0)
         }
+        neighbours.relate(namespaces: cluster.namespaces)
         budgets = zip(cluster.budgets, selected).map { FleetBudget($0, pods: $1) }
         for service in cluster.loneServices { add(service) }
     }
@@ -112,17 +113,6 @@ package struct FleetGround: Sendable {
     private mutating func addWorkload(of pod: Pod) {
         names.append(pod.workload.map { "\($0.namespace)/\($0.name)" } ?? "\(pod.id)")
         replicas.append(0)
-        skews.append(
-            (
-                Self.skew(of: pod, over: "kubernetes.io/hostname"),
-                Self.skew(of: pod, over: "topology.kubernetes.io/zone")
-            )
-        )
-        standsAlone.append(
-            pod.podAntiAffinity.contains {
-                $0.topologyKey == "kubernetes.io/hostname" && $0.selector?.matches(pod.labels) == true
-            }
-        )
     }
 
     private mutating func add(_ service: NodeBoundService) {
@@ -134,14 +124,23 @@ package struct FleetGround: Sendable {
         replicas[replicas.count - 1] = 1
     }
 
-    private static func skew(of pod: Pod, over topologyKey: String) -> Int? {
-        pod.topologySpread.filter {
-            $0.topologyKey == topologyKey && $0.selector?.matches(pod.labels) == true
-        }.map(\.maxSkew).min()
-    }
-
     private static func amounts(_ amounts: Resources, _ extended: [String]) -> [Double] {
         [Double(amounts.cpu), Double(amounts.memory), Double(amounts.pods)]
             + extended.map { Double(amounts.extended[$0, default: 0]) }
     }
+}
+
+/// What decides where a pod may run, room and other pods aside.
+private struct PlaceRules: Hashable {
+    private var requirements: NodeRequirements
+    /// The only node it is for.
+    private var home: String?
+
+    init(of pod: Pod, needing images: ImageNeeds, in cluster: Cluster) {
+        let volumes = pod.claims.isEmpty ? [] : cluster.volumes(of: pod)
+        requirements = NodeRequirements(of: pod, images: images, volumes: volumes)
+        home = pod.role == .leavesWithNode ? pod.node : nil
+    }
+
+    func admit(_ node: Node) -> Bool { (home ?? node.name) == node.name && requirements.admit(node) }
 }

@@ -1,10 +1,13 @@
 import ClusterModel
 import Foundation
+import Scheduling
 
 /// Where the pods of a simulated cluster stand, and what room they leave.
 struct FleetPlaces: Sendable {
     /// By pod: its node.
     fileprivate(set) var at: [Int]
+    /// By pod: it has a node, and nobody has asked it to leave.
+    fileprivate var isSettled: [Bool]
     /// By node: its pods.
     fileprivate(set) var residents: [Set<Int>]
     /// By node: it takes pods, as it is neither cordoned nor dead.
@@ -24,6 +27,7 @@ struct FleetPlaces: Sendable {
     init(_ ground: FleetGround) {
         let nodes = ground.cluster.nodes.count
         at = ground.home
+        isSettled = Array(repeating: false, count: ground.pods.count)
         residents = Array(repeating: [], count: nodes)
         isOpen = ground.cluster.nodes.map { !$0.unschedulable }
         free = ground.room
@@ -45,6 +49,7 @@ extension Fleet {
     mutating func settle(_ pod: Int, on node: Int) {
         let workload = ground.workload[pod]
         places.at[pod] = node
+        places.isSettled[pod] = true
         places.residents[node].insert(pod)
         places.count[workload][node] += 1
         places.inZone[workload][ground.zones[node]] += 1
@@ -55,6 +60,7 @@ extension Fleet {
     /// The pod is asked to leave, and keeps its room until it is gone.
     mutating func leave(_ pod: Int) {
         let (workload, node) = (ground.workload[pod], places.at[pod])
+        places.isSettled[pod] = false
         places.count[workload][node] -= 1
         places.inZone[workload][ground.zones[node]] -= 1
     }
@@ -70,14 +76,10 @@ extension Fleet {
     /// Where the default scheduler would put the pod.
     func bestPlace(for pod: Int) -> Int? {
         let workload = ground.workload[pod]
-        let place = ground.masks[ground.rules[pod]]
-        let (mask, limit) = (place.admits, mostBeside(workload, on: place.counts))
+        let (mask, needs, rules) = (ground.masks[ground.rules[pod]], ground.needs[pod], neighbourRules(of: pod))
         let fitting = places.isOpen.indices.filter { node in
-            guard places.isOpen[node], mask[node] else { return false }
-            if ground.standsAlone[workload], places.count[workload][node] > 0 { return false }
-            if places.count[workload][node] > limit.node { return false }
-            if places.inZone[workload][ground.zones[node]] > limit.zone { return false }
-            return places.free[node].indices.allSatisfy { places.free[node][$0] >= ground.needs[pod][$0] }
+            places.isOpen[node] && mask[node] && needs.indices.allSatisfy { places.free[node][$0] >= needs[$0] }
+                && rules?.obstacle(on: ground.cluster.nodes[node]) == nil
         }
         let (byNode, byZone) = (Self.spread(places.isOpen.count), Self.spread(ground.zoneCount))
         func crowd(_ node: Int) -> Double {
@@ -92,14 +94,18 @@ extension Fleet {
         return fitting.map { (score($0), $0) }.max { $0.0 < $1.0 }?.1
     }
 
-    /// How many pods of the workload a node, and a zone, may have where one more is to come, by their required spread.
-    private func mostBeside(_ workload: Int, on mask: [Bool]) -> (node: Int, zone: Int) {
-        let skew = ground.skews[workload]
-        if skew.node == nil, skew.zone == nil { return (.max, .max) }
-        let nodes = mask.indices.filter { mask[$0] && !isDeleted($0) }
-        let least = nodes.map { places.count[workload][$0] }.min() ?? 0
-        let leastInZone = nodes.map { places.inZone[workload][ground.zones[$0]] }.min() ?? 0
-        return (skew.node.map { least + $0 - 1 } ?? .max, skew.zone.map { leastInZone + $0 - 1 } ?? .max)
+    /// Nil for a pod that has nothing to do with others.
+    private func neighbourRules(of pod: Int) -> NeighbourRules? {
+        guard ground.neighbours.hasAny(pod) || ground.pods[pod].hasNeighbourRules else { return nil }
+        let all = ground.cluster.nodes
+        let neighbours: [NeighbourRules.Neighbour] = ground.neighbours.of(pod).compactMap { member in
+            switch member {
+            case .moving(let other): places.isSettled[other] ? (present[other], all[places.at[other]]) : nil
+            case .staying(let other, let node): isDeleted(node) ? nil : (other, all[node])
+            }
+        }
+        let nodes = all.indices.lazy.filter { !isDeleted($0) }.map { all[$0] }
+        return NeighbourRules(of: present[pod], beside: neighbours, among: nodes, namespaces: ground.cluster.namespaces)
     }
 
     /// How much of a node's CPU and memory the pod takes, of 100 points in all.

@@ -26,11 +26,13 @@ struct ImportTests {
         "History": ["ClusterModel", "Ports", "Reliability", "Rollout"],
         "Doctor": ["ClusterModel", "Etcd", "NodeAccess", "Planning", "Ports", "Releases"],
         "Execution": ["ClusterModel", "Planning", "Playbooks", "Ports", "Reliability", "Rollout"],
-        "Practice": ["ClusterModel"],
+        "Scheduling": ["ClusterModel"],
+        "Practice": ["ClusterModel", "Scheduling"],
         "Watching": ["ClusterModel", "History", "Looks", "NodeAccess", "Playbooks", "Ports", "Reliability"],
         "Reporting": ["ClusterModel", "Planning", "Ports", "Reliability", "Rollout"],
         "Rehearsal": [
             "ClusterModel", "Execution", "Planning", "Playbooks", "Ports", "Reliability", "Reporting", "Rollout",
+            "Scheduling",
         ],
         "Orders": [
             "ClusterModel", "Execution", "HTTP", "LibCrypto", "Looks", "Planning", "Playbooks", "Ports", "Reporting",
@@ -65,7 +67,7 @@ struct ImportTests {
     }
 
     @Test func `the pure rooms do no input or output`() throws {
-        for room in ["ClusterModel", "Planning", "Rollout", "Reliability"] {
+        for room in ["ClusterModel", "Planning", "Rollout", "Reliability", "Scheduling"] {
             #expect(try imports(of: room).isDisjoint(with: ["Foundation", "Glibc", "NIOCore", "Dispatch"]), "\(room)")
         }
     }
@@ -87,7 +89,7 @@ struct ImportTests {
 
     /// How many lines each part may have, raised only for a reason: a feature may cost some, a copy may not.
     private static let ceilings = [
-        "ClusterModel Planning": 20_400, "Rollout Execution Campaigns": 12_300, "Rehearsal Practice": 8_700,
+        "ClusterModel Planning": 20_400, "Rollout Execution Campaigns": 12_300, "Rehearsal Practice Scheduling": 8_700,
         "Reliability Ports": 2_900, "Kubernetes": 13_100, "SSH NodeAccess": 10_700,
         "Reporting Screens Serving Records History Watching": 14_960, "Playbooks Orders EvenkeelCommands": 12_700,
     ]

@@ -47,24 +47,21 @@ extension PracticeCluster {
     mutating func reconcileDaemonSet(_ key: ObjectKey) {
         guard let set = store[.daemonSet, key] else { return }
         let owned = pods.owned(by: set["metadata", "uid"]?.string ?? "")
-        let probe = PodFacts(key, defaultedTemplate(of: set), rules: nil)
-        let placement = Placement(
-            of: probe,
-            pods: PodIndex(),
-            nodes: nodes,
-            volumes: PodVolumes(of: probe, in: store),
-            devices: PodDevices(of: key, in: store)
-        )
+        let template = PodRules(defaultedTemplate(of: set)).pod
+        var requirements = NodeRequirements(of: template)
+        // The controller leaves these to the scheduler.
+        requirements.topologyKeys = []
         var desired = 0
         for name in nodes.keys.sorted() {
             guard let node = nodes[name]?.node else { continue }
-            let taints = node.taints.filter { $0.effect != .preferNoSchedule }
-            let runs = placement.matchesNodeRules(node) && taints.allSatisfy { placement.tolerates($0) }
+            let runs = requirements.admit(node)
             let here = owned.filter { daemonNode($0) == name && !$0.isFinished }
             if runs { desired += 1 }
             if runs, here.isEmpty { makePod(from: set, .daemonSet, name: nil, node: name) }
-            let evicted = taints.contains { $0.effect == .noExecute && !placement.tolerates($0) }
-            let misplaced = !placement.matchesNodeRules(node) || evicted
+            // Only a NoExecute taint drives out what runs already.
+            var lenient = node
+            lenient.taints.removeAll { $0.effect != .noExecute }
+            let misplaced = !requirements.admit(lenient)
             if misplaced { for pod in here where !pod.isTerminating { deletePod(pod.key, grace: nil) } }
         }
         let present = pods.owned(by: set["metadata", "uid"]?.string ?? "").filter(\.isActive)
@@ -80,7 +77,7 @@ extension PracticeCluster {
 
     /// Where a daemon runs or waits to run.
     private func daemonNode(_ pod: PodFacts) -> String? {
-        pod.node ?? pod.rules.nodeAffinity?.first?.matchFields.first?.values.first
+        pod.node ?? pod.rules.pod.nodeAffinity.first?.matchFields.first?.values.first
     }
 
     private mutating func updateDaemonStatus(_ key: ObjectKey, desired: Int, _ present: [PodFacts]) {

@@ -1,58 +1,44 @@
 import ClusterModel
+import Scheduling
 
 /// Where a pod may run: what never changes in its spec, read once.
 struct PodRules: Sendable {
-    let requests: Resources
-    let priority: Int
-    let nodeSelector: Labels
-    let nodeAffinity: [NodeSelectorTerm]?
-    let tolerations: [Toleration]
-    /// How long a toleration of a NoExecute taint holds, beside ``tolerations``; nil for ever.
-    let tolerationSeconds: [Int?]
-    let repelled: [PodAffinityRule]
-    let attracted: [PodAffinityRule]
-    let spread: [SpreadRule]
-    let hostPorts: [HostPort]
-    /// The names of the claims that it mounts.
-    let claims: [String]
+    /// The spec in the model's words; see ``PodFacts/model`` for the pod as it is now.
+    let pod: Pod
+    /// For each toleration: how long it holds against a NoExecute taint; nil for ever.
+    private let tolerationSeconds: [Int?]
 
-    /// A required (anti-)affinity to pods of the own namespace or of named ones.
-    struct PodAffinityRule: Sendable {
-        let topologyKey: String
-        let selector: LabelSelector
-        let namespaces: Set<String>
-    }
-
-    /// A topology spread constraint that must hold.
-    struct SpreadRule: Sendable {
-        let topologyKey: String
-        let maxSkew: Int
-        let selector: LabelSelector
-    }
-
-    init(_ pod: JSONValue) {
-        let spec = pod["spec"] ?? [:]
-        let namespace = pod["metadata", "namespace"]?.string ?? "default"
-        requests = Resources(podSpec: spec)
-        priority = spec["priority"]?.integer ?? 0
-        nodeSelector = Dictionary(spec["nodeSelector"]?.stringMembers.map { ($0.key, $0.value) } ?? []) { $1 }
+    init(_ json: JSONValue) {
+        let spec = json["spec"] ?? [:]
+        let namespace = json["metadata", "namespace"]?.string ?? "default"
         let required = "requiredDuringSchedulingIgnoredDuringExecution"
-        nodeAffinity = spec["affinity", "nodeAffinity", required, "nodeSelectorTerms"]?.array?
-            .map(NodeSelectorTerm.init(json:))
         let tolerations = spec["tolerations"]?.array ?? []
-        self.tolerations = tolerations.map(Toleration.init(json:))
         tolerationSeconds = tolerations.map { $0["tolerationSeconds"]?.integer }
-        repelled = Self.rules(spec["affinity", "podAntiAffinity", required], namespace)
-        attracted = Self.rules(spec["affinity", "podAffinity", required], namespace)
-        hostPorts = Self.hostPorts(spec)
-        claims = (spec["volumes"]?.array ?? []).compactMap { $0["persistentVolumeClaim", "claimName"]?.string }
-        spread = (spec["topologySpreadConstraints"]?.array ?? [])
-            .filter { $0["whenUnsatisfiable"]?.string != "ScheduleAnyway" }
-            .compactMap { rule in
-                guard let key = rule["topologyKey"]?.string, let selector = LabelSelector(json: rule["labelSelector"])
-                else { return nil }
-                return SpreadRule(topologyKey: key, maxSkew: rule["maxSkew"]?.integer ?? 1, selector: selector)
+        pod = Pod(
+            id: PodID(namespace: namespace, name: json["metadata", "name"]?.string ?? ""),
+            requests: Resources(podSpec: spec),
+            nodeSelector: Dictionary(spec["nodeSelector"]?.stringMembers.map { ($0.key, $0.value) } ?? []) { $1 },
+            nodeAffinity: (spec["affinity", "nodeAffinity", required, "nodeSelectorTerms"]?.array ?? [])
+                .map(NodeSelectorTerm.init(json:)),
+            tolerations: tolerations.map(Toleration.init(json:)),
+            priority: spec["priority"]?.integer ?? 0,
+            podAffinity: Self.terms(spec["affinity", "podAffinity", required], namespace),
+            podAntiAffinity: Self.terms(spec["affinity", "podAntiAffinity", required], namespace),
+            topologySpread: Self.spread(spec),
+            hostPorts: Self.hostPorts(spec),
+            claims: (spec["volumes"]?.array ?? []).compactMap { $0["persistentVolumeClaim", "claimName"]?.string }
+        )
+    }
+
+    /// The constraints that must hold.
+    private static func spread(_ spec: JSONValue) -> [TopologySpread] {
+        (spec["topologySpreadConstraints"]?.array ?? []).compactMap { rule in
+            guard rule["whenUnsatisfiable"]?.string != "ScheduleAnyway", let key = rule["topologyKey"]?.string else {
+                return nil
             }
+            let selector = LabelSelector(json: rule["labelSelector"])
+            return TopologySpread(maxSkew: rule["maxSkew"]?.integer ?? 1, topologyKey: key, selector: selector)
+        }
     }
 
     private static func hostPorts(_ spec: JSONValue) -> [HostPort] {
@@ -67,22 +53,21 @@ struct PodRules: Sendable {
         }
     }
 
-    private static func rules(_ terms: JSONValue?, _ namespace: String) -> [PodAffinityRule] {
+    private static func terms(_ terms: JSONValue?, _ namespace: String) -> [PodAffinityTerm] {
         (terms?.array ?? []).compactMap { term in
-            guard let key = term["topologyKey"]?.string, let selector = LabelSelector(json: term["labelSelector"])
-            else { return nil }
+            guard let key = term["topologyKey"]?.string else { return nil }
             let named = (term["namespaces"]?.array ?? []).compactMap(\.string)
-            return PodAffinityRule(
-                topologyKey: key,
-                selector: selector,
-                namespaces: named.isEmpty ? [namespace] : Set(named)
+            return PodAffinityTerm(
+                selector: LabelSelector(json: term["labelSelector"]),
+                namespaces: named.isEmpty ? [namespace] : named,
+                topologyKey: key
             )
         }
     }
 
     /// How long the pod may stay beside a NoExecute taint: nil for ever, zero not at all.
     func staying(beside taint: Taint) -> Duration? {
-        let held = zip(tolerations, tolerationSeconds).filter { $0.0.tolerates(taint) }.map(\.1)
+        let held = zip(pod.tolerations, tolerationSeconds).filter { $0.0.tolerates(taint) }.map(\.1)
         if held.isEmpty { return .zero }
         let limits = held.compactMap { $0 }
         return limits.min().map { .seconds(max(0, $0)) }
@@ -104,6 +89,13 @@ struct PodFacts: Sendable {
 
     var isFinished: Bool { phase == .succeeded || phase == .failed }
     var isActive: Bool { !isFinished && !isTerminating }
+
+    /// As the rules of other pods see it.
+    var model: Pod {
+        var pod = rules.pod
+        (pod.labels, pod.terminating) = (labels, isTerminating)
+        return pod
+    }
 
     init(_ key: ObjectKey, _ pod: JSONValue, rules: PodRules?) {
         self.key = key
@@ -134,12 +126,12 @@ struct PodIndex: Sendable {
     mutating func set(_ pod: PodFacts) {
         remove(pod.key)
         facts[pod.key] = pod
-        if !pod.rules.repelled.isEmpty { repelling.insert(pod.key) }
+        if !pod.rules.pod.podAntiAffinity.isEmpty { repelling.insert(pod.key) }
         byNamespace[pod.key.namespace, default: []].insert(pod.key)
         if let owner = pod.owner { byOwner[owner.uid, default: []].insert(pod.key) }
         guard let node = pod.node else { return }
         byNode[node, default: []].insert(pod.key)
-        if !pod.isFinished { used[node, default: .zero] += pod.rules.requests }
+        if !pod.isFinished { used[node, default: .zero] += pod.rules.pod.requests }
     }
 
     mutating func remove(_ key: ObjectKey) {
@@ -149,7 +141,7 @@ struct PodIndex: Sendable {
         if let owner = pod.owner { byOwner[owner.uid]?.remove(key) }
         guard let node = pod.node else { return }
         byNode[node]?.remove(key)
-        if !pod.isFinished { used[node, default: .zero] -= pod.rules.requests }
+        if !pod.isFinished { used[node, default: .zero] -= pod.rules.pod.requests }
     }
 
     /// Finished pods hold nothing.
@@ -168,8 +160,7 @@ struct PodIndex: Sendable {
 
     /// The pods that matter to where `pod` goes: all where it has rules about others, else those with rules about it.
     func neighbours(of pod: PodFacts) -> [PodFacts] {
-        let hasRules = !pod.rules.repelled.isEmpty || !pod.rules.attracted.isEmpty || !pod.rules.spread.isEmpty
-        let candidates = hasRules ? Array(facts.values) : repelling.compactMap { facts[$0] }
+        let candidates = pod.rules.pod.hasNeighbourRules ? Array(facts.values) : repelling.compactMap { facts[$0] }
         return candidates.filter { $0.node != nil && !$0.isFinished && $0.uid != pod.uid }
     }
     func owned(by uid: String) -> [PodFacts] { keys(ownedBy: uid).compactMap { facts[$0] } }

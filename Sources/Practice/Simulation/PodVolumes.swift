@@ -13,7 +13,7 @@ struct PodVolumes: Sendable {
     init(of pod: PodFacts, in store: ObjectStore) {
         self.store = store
         drivers = Self.drivers(of: pod, in: store)
-        for name in pod.rules.claims {
+        for name in pod.rules.pod.claims {
             guard let claim = store[.persistentVolumeClaim, ObjectKey(namespace: pod.key.namespace, name: name)] else {
                 missing = "persistentvolumeclaim \"\(name)\" not found"
                 return
@@ -34,7 +34,7 @@ struct PodVolumes: Sendable {
 
     private static func drivers(of pod: PodFacts, in store: ObjectStore) -> [String: String] {
         var drivers: [String: String] = [:]
-        for name in pod.rules.claims {
+        for name in pod.rules.pod.claims {
             let claim = store[.persistentVolumeClaim, ObjectKey(namespace: pod.key.namespace, name: name)]
             guard let volume = claim?["spec", "volumeName"]?.string else { continue }
             drivers[volume] = store[.persistentVolume, ObjectKey(name: volume)]?["spec", "csi", "driver"]?.string

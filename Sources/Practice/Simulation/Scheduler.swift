@@ -3,7 +3,7 @@ import HeapModule
 
 extension PracticeCluster {
     mutating func enqueue(_ key: ObjectKey) {
-        queue.add(key, priority: pods[key]?.rules.priority ?? 0)
+        queue.add(key, priority: pods[key]?.rules.pod.priority ?? 0)
         after(random.duration(in: options.schedulerDelay), .schedulePod)
     }
 
@@ -29,7 +29,7 @@ extension PracticeCluster {
         var best: (name: String, score: Int64)?
         for name in nodes.keys.sorted() {
             guard let facts = nodes[name] else { continue }
-            if let obstacle = placement.obstacle(on: facts) {
+            if let obstacle = placement.obstacle(on: facts.node) {
                 obstacles[obstacle, default: 0] += 1
                 continue
             }
@@ -52,7 +52,7 @@ extension PracticeCluster {
     }
 
     private mutating func refuse(_ key: ObjectKey, _ obstacles: [String: Int]) {
-        queue.park(key, priority: pods[key]?.rules.priority ?? 0)
+        queue.park(key, priority: pods[key]?.rules.pod.priority ?? 0)
         let reasons = obstacles.map { "\($0.value) \($0.key)" }.sorted().joined(separator: ", ")
         let message = "0/\(nodes.count) nodes are available: \(reasons)."
         update(.pod, key) { [now] pod in
