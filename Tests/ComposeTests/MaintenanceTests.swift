@@ -2,6 +2,7 @@ import ClusterModel
 import DockerEngine
 import Ports
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Compose
@@ -10,17 +11,26 @@ import Testing
 struct MaintenanceTests {
     private static let gone = PodID(namespace: "shop", name: "any")
 
-    @Test func `only who has a host gives it back, and nobody else has a cordon that names its owner`() async throws {
+    @Test(arguments: BackendContract.allCases)
+    func `hosts keep the contract of all backends`(rule: BackendContract) async throws {
         try await PracticeEngine.serve(["web"]) { engine, hosts async throws in
-            #expect(try await hosts.cordon(node: "web-1", owner: "run-1") == .cordoned)
+            let time = try #require(hosts.time as? LeapTime)
+            let other = try await ComposeHosts.connect(by: [engine], addresses: [:], balancer: nil, time: time)
+            try await rule.hold(at: BackendContract.Site(hosts, other, node: "web-1", time: time))
+            await other.shutdown()
+        }
+    }
+
+    @Test func `a run whose lock was broken neither stops a container nor starts one`() async throws {
+        try await PracticeEngine.serve(["cache", "web"]) { engine, hosts async throws in
+            _ = try await hosts.acquireLease(holder: "run-1", duration: .seconds(30))
+            _ = try await hosts.cordon(node: "web-1", owner: "run-1")
             #expect(try await hosts.evict(pod: Self.gone, uid: "web") == .admitted)
-            #expect(try await hosts.uncordon(node: "web-1", cordonedBy: nil) == .foreign(owner: "run-1"))
-            #expect(try await hosts.uncordon(node: "web-1", cordonedBy: "kim@desk") == .foreign(owner: "run-1"))
-            #expect(engine.running.isEmpty)
-            #expect(try await hosts.uncordon(node: "web-1", cordonedBy: "run-1") == .uncordoned)
-            try await hosts.settle()
-            #expect(engine.running == ["web"])
-            #expect(engine.world.withLock { $0.volumes.isEmpty })
+            #expect(try await hosts.breakLock(of: "run-1") == nil)
+            let refusal = ControlError.fenced(by: "")
+            await #expect(throws: refusal) { try await hosts.evict(pod: Self.gone, uid: "cache") }
+            await #expect(throws: refusal) { try await hosts.uncordon(node: "web-1", owner: "run-1") }
+            #expect(engine.running == ["cache"])
         }
     }
 

@@ -3,24 +3,18 @@ import Foundation
 import Kubernetes
 import Ports
 import Practice
+import TestSupport
 import Testing
 
 extension Contract {
     /// Evenkeel's own client against the server.
     struct ClientTests {
-        private struct SystemTime: Timepiece {
-            var now: Instant { Instant(milliseconds: Int64(Date().timeIntervalSince1970 * 1000)) }
-            func sleep(until instant: Instant) async throws {
-                let wait = instant.since(now)
-                if wait > .zero { try await ContinuousClock().sleep(for: wait) }
-            }
-        }
-
         private func connected(
             _ config: Kubeconfig,
+            time: any Timepiece = SystemTime(),
             _ body: (KubernetesClient) async throws -> Void
         ) async throws {
-            let client = try await KubernetesClient.connect(config, userAgent: "contract", time: SystemTime())
+            let client = try await KubernetesClient.connect(config, userAgent: "contract", time: time)
             let outcome: Result<Void, any Error>
             do { outcome = .success(try await body(client)) } catch { outcome = .failure(error) }
             try? await client.shutdown()
@@ -36,17 +30,26 @@ extension Contract {
             }
         }
 
-        @Test func `a cordon names its owner, and only that one takes it away`() async throws {
+        /// A cluster has one lease.
+        @Test(.serialized, arguments: BackendContract.allCases)
+        func `the client keeps the contract of all backends`(rule: BackendContract) async throws {
+            let time = LeapTime(at: SystemTime().now, longest: .seconds(1))
+            try await onNode { server, _, node in
+                try await connected(server.config, time: time) { one in
+                    try await connected(server.config, time: time) { other in
+                        try await rule.hold(at: BackendContract.Site(one, other, node: node.name, time: time))
+                    }
+                }
+            }
+        }
+
+        @Test func `an uncordon leaves nothing of the cordon on the node`() async throws {
             try await withClient { server, client, name in
-                #expect(try await client.cordon(node: name, owner: "run-1") == .cordoned)
-                #expect(try await client.cordon(node: name, owner: "run-1") == .alreadyOurs)
-                #expect(try await client.cordon(node: name, owner: "run-2") == .foreign(owner: "run-1"))
-                #expect(try await client.uncordon(node: name, owner: "run-2") == .foreign(owner: "run-1"))
-                #expect(try await client.uncordon(node: name, owner: "run-1") == .uncordoned)
+                _ = try await client.cordon(node: name, owner: "run-1")
+                _ = try await client.uncordon(node: name, owner: "run-1")
                 let node = try await server.send("GET", "/api/v1/nodes/\(name)").json
                 #expect(node["spec", "unschedulable"] == nil)
                 #expect(node["metadata", "annotations", "evenkeel.io/cordoned-by"] == nil)
-                #expect(try await client.uncordon(node: name, owner: "run-1") == .nothingToDo)
             }
         }
 
@@ -99,15 +102,6 @@ extension Contract {
                 }
                 try await client.unmark(node: name)
                 #expect(try await keys() == ["a"])
-            }
-        }
-
-        @Test func `a node that is gone is no failure where it does not matter`() async throws {
-            try await connected(try ContractServer.required().config) { client in
-                try await client.mark(node: "nosuch", owner: "run-1")
-                try await client.unmark(node: "nosuch")
-                #expect(try await client.uncordon(node: "nosuch", owner: "run-1") == .nothingToDo)
-                #expect(try await client.cordon(node: "nosuch", owner: "run-1") == .gone)
             }
         }
 
@@ -195,23 +189,6 @@ extension Contract {
                     #expect(pods.allSatisfy { cluster.budgets(of: $0).count == 1 })
                     #expect(cluster.controlPlane.contains("node-1"))
                 }
-            }
-        }
-
-        @Test func `following the cluster brings what happens after the snapshot`() async throws {
-            try await withClient { server, client, name in
-                var isCordoned = false
-                for try await observation in client.observe() {
-                    switch observation {
-                    case .snapshot(let cluster):
-                        #expect(cluster.node(name) != nil)
-                        try await server.patch("/api/v1/nodes/\(name)", ["spec": ["unschedulable": true]])
-                    case .change(.node(let node)) where node.name == name: isCordoned = node.unschedulable
-                    default: break
-                    }
-                    if isCordoned { break }
-                }
-                #expect(isCordoned)
             }
         }
 

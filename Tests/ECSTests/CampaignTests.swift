@@ -269,24 +269,11 @@ struct CampaignTests {
         #expect(left == 0)
     }
 
-    @Test func `one run at a time has the cluster, and a broken lock stops it`() throws {
-        let night = Night(Self.hosts, Self.shop)
-        let outcomes = try night.play { () -> [LeaseOutcome] in
-            let (one, other) = (try await night.connect(), try await night.connect())
-            let first = try await one.acquireLease(holder: "run-1 (kim@desk)", duration: .seconds(30))
-            let second = try await other.acquireLease(holder: "run-2", duration: .seconds(30))
-            #expect(try await one.lock()?.holder == "run-1 (kim@desk)")
-            #expect(try await other.breakLock(of: "run-9") == "run-1 (kim@desk)")
-            #expect(try await other.breakLock(of: "run-1 (kim@desk)") == nil)
-            await #expect(throws: ControlError.self) { try await one.cordon(node: "i-1", owner: "run-1") }
-            return [first, second, try await one.acquireLease(holder: "run-1 (kim@desk)", duration: .seconds(30))]
-        }
-        guard case .held? = outcomes?[0], case .heldBy("run-1 (kim@desk)", _)? = outcomes?[1],
-            case .heldBy? = outcomes?[2]
-        else {
-            Issue.record("\(String(describing: outcomes))")
-            return
-        }
+    @Test(arguments: BackendContract.allCases)
+    func `a cluster keeps the contract of all backends`(rule: BackendContract) async throws {
+        let (night, time) = (Night(Self.hosts, Self.shop), LeapTime(at: Night.start))
+        let (one, other) = (try await night.connect(time: time), try await night.connect(time: time))
+        try await rule.hold(at: BackendContract.Site(one, other, node: "i-1", time: time))
     }
 
     @Test(arguments: [

@@ -24,19 +24,20 @@ final class Night: Sendable {
         practice = PracticeECS(at: Self.start, hosts: hosts, services: services)
     }
 
-    func connect() async throws -> ECSCluster {
+    func connect(time: (any Timepiece)? = nil) async throws -> ECSCluster {
+        let time = time ?? stage
         let keys = ["AWS_ACCESS_KEY_ID": "AKID", "AWS_SECRET_ACCESS_KEY": "secret"]
         let identity = AWSIdentity(
             environment: keys,
             profile: nil,
             isChosen: false,
             carrier: practice,
-            time: stage,
+            time: time,
             program: { _ in throw ControlError.refused("no program") }
         )
         guard let endpoint = URL(string: "https://ecs.example") else { throw ControlError.refused("no URL") }
-        let api = ECSAPI(endpoint: endpoint, region: "x", identity: identity, carrier: practice, time: stage)
-        return try await ECSCluster.connect(to: "shop", by: api, time: stage)
+        let api = ECSAPI(endpoint: endpoint, region: "x", identity: identity, carrier: practice, time: time)
+        return try await ECSCluster.connect(to: "shop", by: api, time: time)
     }
 
     /// Plays `body` until it ends; nil where it never would.

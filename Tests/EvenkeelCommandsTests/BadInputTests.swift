@@ -349,9 +349,9 @@ struct BadInputTests {
         _ words: String
     ) throws {
         let settings = try SiteSettings.load(file: "e.yaml", text: text)
-        let (policy, site) = (try PolicyOptions.parse(options), try SiteOptions.parse([]))
+        let (policy, site) = (try PolicyOptions<PlanFlags>.parse(options), try SiteOptions.parse([]))
         do {
-            try site.requireEffect(of: policy.idleOptions, settings)
+            try site.requireEffect(of: policy.flags.systemOptions, settings)
             #expect(words.isEmpty)
         } catch let refusal as CommandFailure {
             #expect(!words.isEmpty && refusal.description.contains(words), "\(refusal)")

@@ -102,21 +102,6 @@ struct FenceTests {
         }
     }
 
-    @Test(arguments: ["run-2", ""])
-    func `a lease once lost is not taken again by the same run`(holder: String) async throws {
-        let reads = [Self.lease(holder, renewed: LeapTime().now), Self.lease("", renewed: LeapTime().now)]
-        try await Self.holding(reads) { client, api, _ in
-            for _ in 0..<2 {
-                let outcome = try await client.acquireLease(holder: "run-1", duration: .seconds(30))
-                guard case .heldBy(holder, _) = outcome else {
-                    Issue.record("\(outcome)")
-                    continue
-                }
-            }
-            #expect(api.requests(Self.put).isEmpty)
-        }
-    }
-
     @Test func `however many writes wait for a lease that ran out, it is renewed once`() async throws {
         try await Self.holding([Self.lease("run-1", renewed: LeapTime().now)]) { client, api, time in
             try await time.sleep(until: time.now + .seconds(31))
@@ -151,18 +136,6 @@ struct FenceTests {
             let seen5 = try await client.evict(pod: Self.pod, uid: "u")
             #expect(seen5 == .admitted)
             #expect(api.requests(Self.get).count == 2)
-        }
-    }
-
-    @Test func `a broken lock names the one that has it, or is nobody's afterwards`() async throws {
-        let script = [Self.get: [Self.lease("run-2", renewed: LeapTime().now)], Self.put: [Self.done]]
-        try await StubAPI.withClient(script) { client, api in
-            let seen6 = try await client.breakLock(of: "run-1")
-            #expect(seen6 == "run-2")
-            #expect(api.requests(Self.put).isEmpty)
-            let seen7 = try await client.breakLock(of: "run-2")
-            #expect(seen7 == nil)
-            #expect(api.requests(Self.put).first?.body.contains("\"holderIdentity\":\"\"") == true)
         }
     }
 }

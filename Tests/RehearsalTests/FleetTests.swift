@@ -97,6 +97,40 @@ struct FleetTests {
         #expect(fleet.picture.pods.first { $0.workload?.name == "tool" }?.node == "node-3")
     }
 
+    private static let web = PodAffinityTerm(
+        selector: LabelSelector(matchLabels: ["app": "web"]),
+        namespaces: ["shop"],
+        topologyKey: "rack"
+    )
+
+    /// `web` stands on the nodes 1, 3 and 5, and `tool` on node 3, which leaves. Only node 6 has a rack of its own.
+    @Test(arguments: [
+        ("apart", ["node-6"]), ("beside", ["node-1", "node-2", "node-4", "node-5"]), ("port", ["node-2"]),
+    ])
+    func `a pod goes only where its rules about other workloads let it`(rule: String, places: [String]) {
+        var cluster = Shop.cluster()
+        for var node in cluster.nodes {
+            node.labels["rack"] = node.name == "node-6" ? "b" : "a"
+            cluster.apply(.node(node))
+        }
+        for var pod in cluster.pods {
+            if rule == "port", pod.node != "node-2" { pod.hostPorts = [HostPort(port: 80)] }
+            if pod.uid == "tool-0", rule == "apart" { pod.podAntiAffinity = [Self.web] }
+            if pod.uid == "tool-0", rule == "beside" { pod.podAffinity = [Self.web] }
+            cluster.apply(.pod(pod))
+        }
+        let open = cluster.nodes.map(\.name).filter { target in
+            var fleet = Self.fleet(cluster)
+            for node in cluster.nodes where node.name != target || target == "node-3" {
+                _ = fleet.cordon(node: node.name, owner: "run-1")
+            }
+            _ = fleet.evict(uid: "tool-0")
+            _ = fleet.pass(to: Fleet.start + .seconds(3600))
+            return fleet.picture.pods.first { $0.workload?.name == "tool" }?.node == target
+        }
+        #expect(open == places)
+    }
+
     @Test func `a colleague's cordon is not ours to take away`() throws {
         var fleet = Self.fleet()
         let node = try #require(fleet.ground.node("node-1"))

@@ -26,6 +26,12 @@ struct ReturnTests {
         }
     }
 
+    @Test(arguments: BackendContract.allCases)
+    func `a swarm keeps the contract of all backends`(rule: BackendContract) async throws {
+        let swarm = PracticeSwarm(try Recording.state())
+        try await rule.hold(at: BackendContract.Site(swarm.cluster, swarm.cluster, node: "w1", time: swarm.time))
+    }
+
     @Test func `a host takes tasks again once it has rested`() async throws {
         let end = Instant(milliseconds: 1_030_000)
         let swarm = try swarm { $0.json["Spec"] = $0.spec(.pause, owner: "run-1", opensAt: end) }
