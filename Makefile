@@ -21,7 +21,7 @@ SOURCES := Package.swift Sources Tests
 # What a release holds itself instead of asking the machine for it; the linker takes an archive where it sees no more.
 ARCHIVES := ssh2 sqlite3 ssl crypto z stdc++
 
-.PHONY: help setup build demo test smoke conformance deflake soak bench release packages format lint
+.PHONY: help setup build demo test smoke conformance deflake mutations soak bench release packages format lint
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -50,6 +50,12 @@ deflake: setup ## Run the tests that live in real time ten times over, with ever
 	swift build --build-tests
 	@trap 'kill $$(jobs -p)' EXIT; for core in $$(seq $$(nproc)); do (while :; do :; done) & done; \
 	  Tests/Lab/side-by-side.sh $(ROUNDS) $(TIMED) PracticeTests
+
+# Which rows of Tests/Lab/mutations.txt; all of them where none is named.
+FAULTS ?=
+mutations: setup ## Put faults into a copy of the sources, and name those that no test finds
+	@Tests/Lab/debian-packages.sh $(TEST_PACKAGES) python3:python3
+	Tests/Lab/mutations.py $(FAULTS)
 
 conformance: setup ## Run many random cases, and the real components: a Kubernetes control plane, Docker engines, a browser, a Prometheus
 	@Tests/Lab/debian-packages.sh $(LAB_PACKAGES) $(READERS)
