@@ -3,101 +3,183 @@ import Planning
 import Rollout
 
 /// A machine under test, with a small cluster that the test changes as it likes.
+///
+/// Whatever tells it something returns what is to be done now, without the moments to come back at.
 struct Machine {
     static let start = Instant(milliseconds: 1_000_000)
-    static let web = Workload(id: WorkloadID(kind: "Deployment", namespace: "shop", name: "web"), replicas: 2)
+    static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
 
     var rollout: Rollout
-    var nodes: [Node]
+    var nodes = ["a", "b", "c"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
     var pods: [Pod]
-    var budgets: [DisruptionBudget]
-    var workload = Self.web
+    var budgets: [DisruptionBudget] = []
+    var workloads = [Workload(id: web, replicas: 2)]
+    var partners: [WorkloadID: [WorkloadID]] = [:]
     /// What API servers are at, by node, as far as their pods tell.
     var servers: [String: Version] = [:]
+    /// False where the cluster does not show yet what the run has cordoned.
+    var showsCordons = true
     private(set) var now = Self.start
 
-    init(_ outline: RolloutOutline, pods: [Pod] = [], budgets: [DisruptionBudget] = []) {
-        rollout = Rollout(outline)
-        nodes = Self.nodes
-        self.pods = pods
-        self.budgets = budgets
-    }
-
-    static let nodes = ["a", "b", "c"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
-
-    static func cluster(_ pods: [Pod], nodes: [Node] = nodes, budgets: [DisruptionBudget] = []) -> Cluster {
-        Cluster(nodes: nodes, pods: pods, workloads: [web], budgets: budgets)
-    }
-
-    static func outline(_ waves: [[String]], step: String? = "patch") -> RolloutOutline {
-        let names = Set(waves.flatMap { $0 })
-        return RolloutOutline(
+    init(
+        _ waves: [[String]] = [["a"]],
+        steps: [String] = ["patch"],
+        pods: [Pod] = [],
+        _ change: (inout RolloutOutline) -> Void = { _ in }
+    ) {
+        var outline = RolloutOutline(
             waves: zip(1..., waves).map { Wave(number: $0, rounds: 1, nodes: $1, moves: []) },
-            steps: Dictionary(uniqueKeysWithValues: names.map { ($0, step.map { [$0] } ?? []) })
+            steps: Dictionary(uniqueKeysWithValues: Set(waves.joined()).map { ($0, steps) })
         )
+        change(&outline)
+        (rollout, self.pods) = (Rollout(outline), pods)
     }
 
-    static func pod(_ name: String, on node: String?, ready: Bool = true, owner: String = "ReplicaSet") -> Pod {
-        Pod(
-            id: PodID(namespace: "shop", name: name),
-            uid: name,
-            labels: ["app": "web"],
-            node: node,
-            phase: node == nil ? .pending : .running,
-            ready: ready && node != nil,
-            owner: OwnerReference(kind: owner, name: "web-1"),
-            workload: owner == "Job" ? WorkloadID(kind: "Job", namespace: "shop", name: "web-1") : web.id
-        )
+    /// With its first wave admitted, and these events behind it.
+    ///
+    /// - Parameter change: makes the cluster what it is at the first look.
+    func begun(_ events: [Event] = [], _ change: (inout Machine) -> Void = { _ in }) -> Machine {
+        var machine = self
+        change(&machine)
+        machine.look()
+        machine.admit(1)
+        machine.record(events)
+        return machine
+    }
+
+    @discardableResult mutating func handle(_ input: Rollout.Input, after duration: Duration = .zero) -> [Effect] {
+        now = now + duration
+        return rollout.handle(input, at: now).filter { if case .wake = $0 { false } else { true } }
     }
 
     /// Tells the machine of the cluster as it is, `after` more time.
-    mutating func look(after duration: Duration = .zero) -> [Effect] {
-        now = now + duration
-        var cluster = Cluster(nodes: nodes.map(cordoned), pods: pods, workloads: [workload], budgets: budgets)
-        cluster.serverBehaviours = servers
-        return work(rollout.handle(.observed(cluster), at: now))
+    @discardableResult mutating func look(after duration: Duration = .zero) -> [Effect] {
+        var cluster = Cluster(nodes: nodes.map(cordoned), pods: pods, workloads: workloads, budgets: budgets)
+        (cluster.serverBehaviours, cluster.partners) = (servers, partners)
+        return handle(.observed(cluster), after: duration)
     }
 
     /// As the run has left it.
     private func cordoned(_ node: Node) -> Node {
-        guard rollout.nodes[node.name]?.isCordoned == true, !node.unschedulable else { return node }
+        guard showsCordons, rollout.nodes[node.name]?.isCordoned == true, !node.unschedulable else { return node }
         var node = node
         (node.unschedulable, node.cordonOwner) = (true, "run-1")
         return node
     }
 
     /// Tells the machine of events that the journal holds by now; what it wants after the last of them.
-    mutating func record(_ events: Event...) -> [Effect] {
-        var effects: [Effect] = []
-        for event in events { effects = work(rollout.handle(.recorded(event), at: now)) }
-        return effects
+    @discardableResult mutating func record(_ events: [Event]) -> [Effect] {
+        events.map { handle(.recorded($0)) }.last ?? []
     }
 
-    mutating func admit(_ wave: Int, waiting: Int? = nil) -> [Effect] {
-        record(
-            .waveAdmitted(
-                wave: wave,
-                healthy: [
-                    WorkloadHealth(workload: Self.web.id, healthy: pods.count(where: \.isHealthy), waiting: waiting)
-                ]
-            )
-        )
+    @discardableResult mutating func record(_ events: Event...) -> [Effect] { record(events) }
+
+    /// As a new process reads its journal: nothing is decided on the way.
+    mutating func replay(_ events: [Event]) { for event in events { rollout.apply(event, at: now) } }
+
+    /// - Parameter waiting: how many pods have no other place than their node.
+    @discardableResult mutating func admit(_ wave: Int, waiting: Int? = nil) -> [Effect] {
+        let health = WorkloadHealth(workload: Self.web, healthy: pods.count(where: \.isHealthy), waiting: waiting)
+        return record(.waveAdmitted(wave: wave, healthy: [health]))
     }
 
-    /// Takes a node without pods from admission to its return.
-    mutating func serve(_ node: String) -> [Effect] {
-        record(
-            .cordoned(node: node),
-            .drained(node: node),
-            .stepFinished(node: node, step: 0, report: StepReport(name: "patch", outcome: .done)),
-            .verified(node: node),
-            .uncordoned(node: node)
-        )
+    /// Admits a wave of one node without pods, and takes it to its end.
+    @discardableResult mutating func play(wave: Int, on node: String) -> [Effect] {
+        admit(wave)
+        return record(.served(node) + [.waveFinished(wave: wave)])
     }
-
 }
 
-/// What is to be done now, without the moments to come back at.
-func work(_ effects: [Effect]) -> [Effect] {
-    effects.filter { if case .wake = $0 { false } else { true } }
+extension Pod {
+    /// Its name is its UID too.
+    static func named(
+        _ name: String,
+        on node: String?,
+        ready: Bool = true,
+        of workload: WorkloadID = Machine.web,
+        _ change: (inout Pod) -> Void = { _ in }
+    ) -> Pod {
+        var pod = Pod(id: .shop(name), uid: name, labels: ["app": "web"], node: node, workload: workload)
+        (pod.phase, pod.ready) = (node == nil ? .pending : .running, ready && node != nil)
+        pod.owner = OwnerReference(kind: workload.kind == "Deployment" ? "ReplicaSet" : workload.kind, name: "web-1")
+        change(&pod)
+        return pod
+    }
+}
+
+extension [Pod] {
+    /// The two pods `p` and `q` of the workload `web`.
+    static func web(on first: String, _ second: String) -> [Pod] { [.named("p", on: first), .named("q", on: second)] }
+}
+
+extension PodID {
+    static func shop(_ name: String) -> PodID { PodID(namespace: "shop", name: name) }
+}
+
+extension WorkloadID {
+    static func shop(_ kind: String, _ name: String) -> WorkloadID { .init(kind: kind, namespace: "shop", name: name) }
+}
+
+extension Waiver {
+    static func agreed(_ rule: Finding.Rule, _ subject: String, for time: Duration = .seconds(3600)) -> Waiver {
+        Waiver(rule: rule, subject: subject, reason: "agreed", expires: Machine.start + time)
+    }
+}
+
+// The node is `a` wherever none is named.
+
+extension Event {
+    static func admitted(_ healthy: Int, of workload: WorkloadID = Machine.web) -> Event {
+        .waveAdmitted(wave: 1, healthy: [WorkloadHealth(workload: workload, healthy: healthy)])
+    }
+
+    static func evicted(_ pod: String, from node: String = "a") -> Event {
+        .evictionAdmitted(node: node, pod: .shop(pod), uid: pod)
+    }
+
+    static func refused(_ pod: String, until moment: Instant) -> Event {
+        .evictionRefused(node: "a", pod: .shop(pod), uid: pod, reason: "needs 1, has 1", retryAt: moment)
+    }
+
+    static func gone(_ pod: String, from node: String = "a") -> Event {
+        .podGone(node: node, pod: .shop(pod), uid: pod)
+    }
+
+    static func patched(_ node: String = "a") -> Event {
+        .stepFinished(node: node, step: 0, report: StepReport(name: "patch", outcome: .done))
+    }
+
+    static func failed(_ phase: NodePhase, _ reason: String) -> Event {
+        .nodeFailed(node: "a", phase: phase, reason: reason)
+    }
+}
+
+extension [Event] {
+    static func emptied(_ node: String = "a") -> [Event] { [.cordoned(node: node), .drained(node: node)] }
+
+    /// Up to the end of its first step.
+    static let serviced: [Event] = [.cordoned(node: "a"), .drained(node: "a"), .patched()]
+
+    /// From its cordon to its return.
+    static func served(_ node: String = "a") -> [Event] {
+        emptied(node) + [.patched(node), .verified(node: node), .uncordoned(node: node)]
+    }
+}
+
+extension Effect {
+    static func eviction(of pod: String, from node: String = "a") -> Effect {
+        .evict(node: node, pod: .shop(pod), uid: pod)
+    }
+
+    static func step(_ step: Int, on node: String = "a") -> Effect {
+        .perform(node: node, step: step, rebootedFrom: nil)
+    }
+    static func halt(_ reason: String) -> Effect { .record(.halted(reason: reason)) }
+}
+
+extension [Effect] {
+    static let end: [Effect] = [.record(.finished), .conclude(.finished)]
+
+    /// The nodes of each invitation.
+    var invitations: [[String]] { compactMap { if case .invite(let nodes, _) = $0 { nodes } else { nil } } }
 }

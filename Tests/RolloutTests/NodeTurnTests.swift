@@ -14,10 +14,7 @@ struct NodeTurnTests {
     }
 
     @Test(arguments: [NodePhase.admitted, .draining, .servicing], [RunCourse.pause, .stop, .stopSoon])
-    func `a node on which nothing has begun goes back at once where nothing new is to start`(
-        phase: NodePhase,
-        course: RunCourse
-    ) {
+    func `an untouched node goes back at once where nothing new is to start`(phase: NodePhase, course: RunCourse) {
         var progress = NodeProgress()
         progress.phase = phase
         #expect(NodeTurn.next(progress, on: course) == .putBack)
