@@ -6,7 +6,6 @@ import Playbooks
 import Ports
 import Rehearsal
 import Rollout
-import Synchronization
 import TestSupport
 import Testing
 
@@ -25,37 +24,28 @@ struct ChaosTests {
 
     @Test(arguments: seeds) func `whatever happens, the campaign stands in a documented state`(seed: UInt64) throws {
         var random = SplitMix(seed: seed ^ 0xC0FFEE)
-        var voyage = Voyage(
-            seed: seed,
-            workers: Self.nodes,
-            apps: Self.nodes / 6,
-            waveSize: 1 + Int(random.next() % 6)
-        )
+        var voyage = Voyage(seed: seed, workers: Self.nodes, apps: Self.nodes / 6, waveSize: 1 + random.below(6))
         voyage.judge = CalmJudge()
-        voyage.outline.maxFailures = 1 + Int(random.next() % 3)
+        voyage.outline.maxFailures = 1 + random.below(3)
         voyage.outline.undoesFailures = random.chance(50)
         voyage.outline.deadlines = Deadlines(drain: .seconds(1800), nodeReady: .seconds(300), recover: .seconds(1800))
-        voyage.steps[0].undo = "take it back"
-        voyage.outline.undoable = voyage.outline.steps.mapValues { _ in [0, 1] }
-        voyage.shared.state.withLock { state in
-            state.faults.stepFails = 3
-            state.faults.connectionFails = 1
-            state.faults.neverReady = 2
+        voyage.allowUndo()
+        voyage.change { state in
+            state.faults = Remains.Faults(stepFails: 3, connectionFails: 1, neverReady: 2)
             state.plant(troubles: Self.nodes / 4, within: Self.nodes * 60)
             state.plant(colleagues: Self.nodes / 6, within: Self.nodes * 60)
         }
         for attempt in 1...200 {
-            let death = random.chance(30) ? voyage.instants + 1 + Int(random.next() % 400) : nil
+            let death = random.chance(30) ? voyage.instants + 1 + random.below(400) : nil
             let conclusion = try voyage.live(dyingAt: death)
             explain(voyage, conclusion, "seed \(seed), attempt \(attempt)")
             if conclusion == .finished { break }
-            voyage.shared.state.withLock { $0.switchOn() }
+            voyage.change { $0.switchOn() }
             try #require(attempt < 200, "seed \(seed) comes to no end")
         }
         let state = voyage.state
         #expect(state.broken.isEmpty, "seed \(seed): \(state.broken)")
-        let kept = Set(state.nodes.values.filter(\.unschedulable).map(\.name))
-        #expect(kept == voyage.foreign.union(state.lost).intersection(state.nodes.keys), "seed \(seed)")
+        #expect(voyage.cordoned == voyage.foreign.union(state.lost).intersection(state.nodes.keys), "seed \(seed)")
         #expect(state.marks.isEmpty)
         for name in voyage.waves.joined() {
             let done = state.hosts[name]?.done ?? [:]
@@ -73,8 +63,8 @@ struct ChaosTests {
 
     /// Replays the journal as `status` does: each node has its words, and what is cordoned is known to be so.
     private func explain(_ voyage: Voyage, _ conclusion: Conclusion?, _ comment: Comment) {
-        var rollout = Rollout(RolloutOutline(waves: voyage.outline.waves, steps: [:]))
-        for event in voyage.events { rollout.apply(event, at: voyage.stage.now) }
+        let outline = RolloutOutline(waves: voyage.outline.waves, steps: [:])
+        let rollout = Rollout(outline, after: voyage.events, at: voyage.stage.now)
         if conclusion != nil { #expect(rollout.conclusion == conclusion, comment) }
         if case .halted(let reason) = conclusion { #expect(!reason.isEmpty, comment) }
         let words = NodeWords(rollout, reason: rollout.stopping, isAtWork: false)

@@ -1,10 +1,8 @@
 import ClusterModel
 import Execution
 import Planning
-import Playbooks
 import Ports
 import Rollout
-import Synchronization
 import TestSupport
 import Testing
 
@@ -17,8 +15,7 @@ struct DigestTests {
             digest.add(entry, in: rollout.wave)
             rollout.apply(entry.event, at: entry.at)
         }
-        let run = RunRecord(id: "run-1", startedAt: Voyage.start, startedBy: "ops@a", cluster: "sim", plan: "")
-        let state = KeptCampaign(run: run, holder: "a", who: "ops@a", savedAt: Voyage.start)
+        let state = KeptCampaign(run: .first, holder: "a", who: "ops@a", savedAt: Voyage.start)
             .standing(as: rollout, planned: outline.waves)
         return try KeptCampaign(text: try state.holding(digest).text())
     }
@@ -36,33 +33,23 @@ struct DigestTests {
         ("root@vm 5f574", "root@vm 05f50704", true), ("root@vm 0a01", "root@vm 000a0001", true),
         ("root@other d5f5b074", "root@vm d5f5b074", false),
     ])
-    func `a machine knows its own copy, also by the spelling of the first releases`(
-        written: String,
-        holder: String,
-        isOwn: Bool
-    ) {
-        let run = RunRecord(id: "run-1", startedAt: Voyage.start, startedBy: "ops@a", cluster: "sim", plan: "")
-        let state = KeptCampaign(run: run, holder: written, who: "ops@a", savedAt: Voyage.start)
+    func `a machine knows its own copy, also in its earliest spelling`(written: String, holder: String, isOwn: Bool) {
+        let state = KeptCampaign(run: .first, holder: written, who: "ops@a", savedAt: Voyage.start)
         #expect(state.isWritten(by: holder) == isOwn)
     }
 
     @Test(arguments: 1...UInt64(Thoroughness.cases(2, of: 10)))
     func `whenever a run dies, the same state follows from what lies in the cluster`(seed: UInt64) throws {
         var random = SplitMix(seed: seed)
-        var voyage = Voyage(seed: seed, workers: 8, apps: 3, waveSize: 1 + Int(random.next() % 3))
+        var voyage = Voyage(seed: seed, workers: 8, apps: 3, waveSize: 1 + random.below(3))
         voyage.outline.maxFailures = 2
         voyage.outline.undoesFailures = random.chance(50)
-        voyage.steps[0].undo = "take it back"
-        voyage.outline.undoable = voyage.outline.steps.mapValues { _ in [0, 1] }
-        voyage.outline.waves[0].isCanary = true
-        voyage.outline.soak = .seconds(60)
-        voyage.shared.state.withLock { state in
-            state.faults.stepFails = 10
-            state.faults.neverReady = 5
-        }
+        voyage.allowUndo()
+        (voyage.outline.waves[0].isCanary, voyage.outline.soak) = (true, .seconds(60))
+        voyage.change { $0.faults = Remains.Faults(stepFails: 10, neverReady: 5) }
         var looks = 0
         for attempt in 1... {
-            let conclusion = try voyage.live(dyingAt: voyage.instants + 1 + Int(random.next() % 60))
+            let conclusion = try voyage.live(dyingAt: voyage.instants + 1 + random.below(60))
             let events = voyage.state.journal.compactMap { line in
                 line.event.map { RecordedEvent(at: line.at, event: $0) }
             }
@@ -75,7 +62,7 @@ struct DigestTests {
             Self.expect(Self.fold(again.story, voyage.outline), toBeAs: whole, "again, seed \(seed), \(attempt)")
             looks += 1
             if conclusion == .finished { break }
-            voyage.shared.state.withLock { $0.switchOn() }
+            voyage.change { $0.switchOn() }
             try #require(attempt < 300)
         }
         #expect(looks > 3)
@@ -101,13 +88,8 @@ struct DigestTests {
 
     @Test func `a machine that takes over while a canary is watched also watches the workloads`() throws {
         let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
-        var canary = Wave(number: 1, rounds: 1, nodes: ["a"], moves: [])
-        canary.isCanary = true
-        let outline = RolloutOutline(
-            waves: [canary, Wave(number: 2, rounds: 1, nodes: ["b"], moves: [])],
-            steps: ["a": [], "b": []],
-            soak: .seconds(60)
-        )
+        var outline = RolloutOutline([["a"], ["b"]], steps: [])
+        (outline.waves[0].isCanary, outline.soak) = (true, .seconds(60))
         let events: [Event] = [
             .waveAdmitted(wave: 1, healthy: [WorkloadHealth(workload: web, healthy: 3)]), .cordoned(node: "a"),
             .drained(node: "a"), .verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1),
@@ -121,10 +103,7 @@ struct DigestTests {
     @Test func `the state of 5,000 nodes and 4,000 workloads fits into a ConfigMap all the way`() throws {
         let names = (1...5000).map { "rack-12-machine-\(10_000 + $0)" }
         let waves = stride(from: 0, to: 5000, by: 250).map { Array(names[$0..<$0 + 250]) }
-        let outline = RolloutOutline(
-            waves: zip(1..., waves).map { Wave(number: $0, rounds: 1, nodes: $1, moves: []) },
-            steps: Dictionary(uniqueKeysWithValues: names.map { ($0, ["drain", "upgrade", "reboot"]) })
-        )
+        let outline = RolloutOutline(waves, steps: ["drain", "upgrade", "reboot"])
         let health = (1...4000).map { number in
             let id = WorkloadID(kind: "Deployment", namespace: "team-\(number % 200)", name: "service-\(number)-api")
             return WorkloadHealth(workload: id, healthy: 12)
@@ -155,18 +134,11 @@ struct DigestTests {
                 add(.verified(node: node))
                 add(.uncordoned(node: node))
             }
-            let state = KeptCampaign(
-                run: RunRecord(id: "run-1", startedAt: now, startedBy: "ops@laptop", cluster: "c", plan: ""),
-                holder: "a",
-                who: "ops@laptop",
-                savedAt: now
-            )
             // The first, the last, and some between.
             if index % 6 == 0 {
-                largest = max(
-                    largest,
-                    try state.standing(as: rollout, planned: outline.waves).holding(digest).text().utf8.count
-                )
+                let state = KeptCampaign(run: .first, holder: "a", who: "ops@laptop", savedAt: now)
+                let text = try state.standing(as: rollout, planned: outline.waves).holding(digest).text()
+                largest = max(largest, text.utf8.count)
             }
             add(.waveFinished(wave: index + 1))
         }

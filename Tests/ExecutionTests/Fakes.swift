@@ -6,6 +6,36 @@ import Ports
 import Rollout
 import TestSupport
 
+/// A campaign of one node a wave on fakes, in which no time passes.
+struct Rig {
+    let control: FakeControl
+    let shell: FakeShell
+    let journal: FakeJournal
+    var outline: RolloutOutline
+    var preparations: [PlaybookStep] = []
+    var steps = [PlaybookStep(name: "patch", run: "true")]
+    var judge: any WaveJudge = EveryWaveHolds()
+    var switchOver: SwitchOver?
+
+    init(_ nodes: [String] = ["a"], on control: FakeControl = .init(), shell: FakeShell = .init(), past: [Event] = []) {
+        (self.control, self.shell, journal) = (control, shell, FakeJournal(past))
+        outline = RolloutOutline(nodes.map { [$0] })
+    }
+
+    func process(report: @escaping @Sendable (RunNews) -> Void = { _ in }) -> CampaignRun {
+        CampaignRun(
+            RunSetup(run: .first, outline: outline, jobs: outline.nodeJobs(steps, after: preparations)),
+            control: control,
+            shell: shell,
+            journal: journal,
+            time: HandTime(at: Voyage.start),
+            judge: judge,
+            switchOver: switchOver,
+            report: report
+        )
+    }
+}
+
 /// A cluster that does what it is told and shows it at once.
 actor FakeControl: ClusterControl {
     private var cluster: Cluster
@@ -22,17 +52,14 @@ actor FakeControl: ClusterControl {
     private let waits: AsyncStream<Void>.Continuation?
 
     init(
-        _ cluster: Cluster,
+        _ cluster: Cluster = Cluster(nodes: [.small("a"), .small("b")]),
         leaseHolder: String? = nil,
         unmarkable: Set<String> = [],
         refusal: EvictionOutcome? = nil,
         waits: AsyncStream<Void>.Continuation? = nil
     ) {
-        self.unmarkable = unmarkable
-        self.refusal = refusal
-        self.waits = waits
-        self.cluster = cluster
-        self.leaseHolder = leaseHolder
+        (self.cluster, self.leaseHolder) = (cluster, leaseHolder)
+        (self.unmarkable, self.refusal, self.waits) = (unmarkable, refusal, waits)
     }
 
     func snapshot() -> Cluster { cluster }
@@ -51,19 +78,13 @@ actor FakeControl: ClusterControl {
     func cordon(node: String, owner: String) -> CordonOutcome {
         if let seen = cluster.node(node), seen.unschedulable, seen.cordonOwner == owner { return .alreadyOurs }
         writes.append("cordon \(node)")
-        show(node) {
-            $0.unschedulable = true
-            $0.cordonOwner = owner
-        }
+        show(node, cordonedBy: owner)
         return .cordoned
     }
 
     func uncordon(node: String, owner: String) -> UncordonOutcome {
         writes.append("uncordon \(node)")
-        show(node) {
-            $0.unschedulable = false
-            $0.cordonOwner = nil
-        }
+        show(node, cordonedBy: nil)
         return .uncordoned
     }
 
@@ -109,9 +130,9 @@ actor FakeControl: ClusterControl {
 
     func releaseLease(holder: String) { writes.append("release") }
 
-    private func show(_ name: String, _ change: (inout Node) -> Void) {
+    private func show(_ name: String, cordonedBy owner: String?) {
         guard var node = cluster.node(name) else { return }
-        change(&node)
+        (node.unschedulable, node.cordonOwner) = (owner != nil, owner)
         show([.node(node)])
     }
 
@@ -127,10 +148,20 @@ actor FakeControl: ClusterControl {
 actor FakeShell: NodeShell {
     private let outcome: StepReport.Outcome
     private(set) var performed: [String] = []
+    /// The machine on which a step never ends by itself.
+    private let stuck: String?
+    private let endsWhenTold: Bool
+    private let hanging = AsyncStream.makeStream(of: Void.self)
+    private let told = AsyncStream.makeStream(of: StepReport.Outcome.self)
 
-    init(_ outcome: StepReport.Outcome) {
-        self.outcome = outcome
+    init(_ outcome: StepReport.Outcome = .done, hangingOn stuck: String? = nil, endsWhenTold: Bool = false) {
+        (self.outcome, self.stuck, self.endsWhenTold) = (outcome, stuck, endsWhenTold)
     }
+
+    /// Returns once the step hangs.
+    func hangs() async { for await _ in hanging.stream { return } }
+
+    func release() { told.continuation.yield(.done) }
 
     func reach(_ node: NodeTarget) {}
 
@@ -147,17 +178,29 @@ actor FakeShell: NodeShell {
         pass: StepPass
     ) async throws -> StepReport {
         performed.append("\(node.node) \(step.name)")
-        return StepReport(name: step.name, outcome: outcome, failure: outcome == .failed ? "exit status 3" : nil)
+        func report(_ outcome: StepReport.Outcome) -> StepReport {
+            StepReport(name: step.name, outcome: outcome, failure: outcome == .failed ? "exit status 3" : nil)
+        }
+        guard node.node == stuck else { return report(outcome) }
+        hanging.continuation.yield()
+        for await outcome in told.stream { return report(outcome) }
+        throw CancellationError()
+    }
+
+    func scriptAtWork(like step: PlaybookStep, on target: NodeTarget, isToEnd: Bool) -> ScriptAtWork? {
+        guard target.node == stuck, endsWhenTold else { return nil }
+        if isToEnd { told.continuation.yield(.failed) }
+        return ScriptAtWork(process: 7)
     }
 }
 
 /// A journal in memory, with intents and events in one list.
 actor FakeJournal: RunJournal {
     private var recorded: [RecordedEvent]
-    private(set) var lines: [String] = []
+    private var lines: [String] = []
 
     init(_ past: [Event] = []) {
-        recorded = past.map { RecordedEvent(at: Instant(milliseconds: 0), event: $0) }
+        recorded = past.map { RecordedEvent(at: Voyage.start, event: $0) }
     }
 
     func begin(_ run: RunRecord) {}
@@ -171,6 +214,12 @@ actor FakeJournal: RunJournal {
     func events(of run: String) -> [RecordedEvent] { recorded }
     func samples(of run: String) -> [HealthSample] { [] }
     var events: [Event] { recorded.map(\.event) }
+
+    /// Whether there is a line for each of these beginnings, and their first ones come in this order.
+    func hasInOrder(_ beginnings: String...) -> Bool {
+        let places = beginnings.compactMap { beginning in lines.firstIndex { $0.hasPrefix(beginning) } }
+        return places.count == beginnings.count && places == places.sorted()
+    }
 }
 
 struct EveryWaveHolds: WaveJudge {

@@ -53,13 +53,13 @@ struct WaitTests {
     @Test(arguments: UInt64(1)...UInt64(Thoroughness.cases(6, of: 60)))
     func `every wait of more than ten seconds has its reason in the log and in the status`(seed: UInt64) throws {
         var random = SplitMix(seed: seed ^ 0xD0E)
-        var voyage = Voyage(seed: seed, workers: 24, apps: 5, waveSize: 1 + Int(random.next() % 4))
+        var voyage = Voyage(seed: seed, workers: 24, apps: 5, waveSize: 1 + random.below(4))
         voyage.judge = CalmJudge()
         voyage.outline.pace = random.chance(50) ? .eager : .wave
         voyage.outline.maxFailures = 24
         voyage.outline.deadlines = Deadlines(drain: .seconds(1800), nodeReady: .seconds(300), recover: .seconds(1800))
         voyage.serviceTime = .seconds(40)
-        voyage.shared.state.withLock { state in
+        voyage.change { state in
             state.faults.neverReady = 2
             state.plant(troubles: 8, within: 2400)
             state.plant(colleagues: 4, within: 2400)

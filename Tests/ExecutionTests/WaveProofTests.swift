@@ -7,65 +7,55 @@ import Testing
 
 /// Who may start beside nodes that are out, on the cluster as it is.
 struct WaveProofTests {
-    private static let room = Resources(cpu: 4000, pods: 10)
+    private static let target = Version(major: 1, minor: 36, patch: 2)
 
-    /// Nodes `n-1`, `n-2`, …, each with pods of a workload of its own that ask for so many millicores.
+    /// Nodes `n-1`, `n-2`, …, each with the pod of a workload of its own that asks for so many millicores of 4,000.
     private func cluster(_ loads: [Int64]) -> Cluster {
         let names = loads.indices.map { "n-\($0 + 1)" }
-        let workloads = names.map { WorkloadID(kind: "Deployment", namespace: "shop", name: "of-\($0)") }
-        return Cluster(
-            nodes: names.map { Node(name: $0, allocatable: Self.room) },
-            pods: zip(zip(names, workloads), loads).map { place, load in
-                Pod(
-                    id: PodID(namespace: "shop", name: place.1.name),
-                    node: place.0,
-                    requests: Resources(cpu: load, pods: 1),
-                    owner: OwnerReference(kind: "ReplicaSet", name: place.1.name),
-                    workload: place.1
-                )
-            },
-            workloads: workloads.map { Workload(id: $0, replicas: 1) },
-            budgets: []
-        )
+        var pods = names.map { Pod.only(of: "of-\($0)", on: $0) }
+        for index in pods.indices { pods[index].requests = Resources(cpu: loads[index], pods: 1) }
+        return Cluster(names.map(Node.small), singles: pods)
     }
 
-    private func guests(
-        _ candidates: [String],
-        beside out: [String] = [],
-        drainingAhead ahead: Int? = nil,
-        in cluster: Cluster
-    ) -> [String] {
-        let proof = WaveProof(
-            policy: Policy(maxOut: .count(3)),
-            campaign: Campaign(purpose: .service),
-            run: "r",
-            time: HandTime(),
-            drainAhead: ahead.map { .count($0) }
-        )
-        let request = JoinRequest(
-            candidates: candidates,
-            out: out,
-            draining: out,
-            version: nil,
-            remaining: candidates,
-            settled: []
-        )
-        return proof.guests(of: request, in: cluster).map(\.node)
+    /// Of nodes with these loads, where three may be out.
+    private func guests(_ next: [String], beside out: [String] = [], ahead: Int? = nil, loads: [Int64]) -> [String] {
+        let (policy, campaign) = (Policy(maxOut: .count(3)), Campaign(purpose: .service))
+        let extra = ahead.map(CountOrPercent.count)
+        let proof = WaveProof(policy: policy, campaign: campaign, run: "r", time: HandTime(), drainAhead: extra)
+        let request = JoinRequest(candidates: next, out: out, draining: out, version: nil, remaining: next, settled: [])
+        return proof.guests(of: request, in: cluster(loads)).map(\.node)
+    }
+
+    @Test func `all whose pods have a place start together, and fewer where the room is enough for some only`() {
+        #expect(guests(["n-1", "n-2"], loads: [1000, 1000, 1000, 1000]) == ["n-1", "n-2"])
+        // One more pod has a place on each of the last two.
+        #expect(guests(["n-1", "n-2"], loads: [1000, 1000, 3000, 3000]) == ["n-1", "n-2"])
+        #expect(guests(["n-1", "n-2", "n-3"], loads: [1000, 1000, 3000, 3000]).count < 3)
+    }
+
+    @Test func `more than may be out at once start only where nodes are drained ahead`() {
+        let idle: [Int64] = [100, 100, 100, 100, 100, 100]
+        #expect(guests(["n-4", "n-5"], beside: ["n-1", "n-2", "n-3"], loads: idle).isEmpty)
+        #expect(guests(["n-4", "n-5"], beside: ["n-1", "n-2", "n-3"], ahead: 1, loads: idle) == ["n-4"])
+    }
+
+    @Test func `who has no room for its pods lets the others pass, also where one place is left`() {
+        #expect(guests(["n-1", "n-2"], loads: [3900, 500, 3000, 3000]) == ["n-2"])
+        #expect(guests(["n-1", "n-2"], beside: ["n-5", "n-6"], loads: [3900, 500, 3000, 3000, 0, 0]) == ["n-2"])
+    }
+
+    // MARK: Upgrades
+
+    private func node(_ name: String, at version: String) -> Node {
+        var node = Node.small(name)
+        node.kubeletVersion = Version(version)
+        if name == "cp" { node.labels = ["node-role.kubernetes.io/control-plane": ""] }
+        return node
     }
 
     /// The plan has judged it together with the steps for the nodes, which deal with it.
     @Test func `a proof does not ask again what the new version does not take`() {
-        var cluster = Cluster(
-            nodes: ["cp-1", "w-1"].map { name in
-                let isServer = name == "cp-1"
-                return Node(
-                    name: name,
-                    labels: isServer ? ["node-role.kubernetes.io/control-plane": ""] : [:],
-                    allocatable: Self.room,
-                    kubeletVersion: Version(isServer ? "1.36.3" : "1.34.2")
-                )
-            }
-        )
+        var cluster = Cluster(nodes: [node("cp", at: "1.36.3"), node("w-1", at: "1.34.2")])
         cluster.evidence.isOfKubeadm = true
         let target = Version(major: 1, minor: 36, patch: 3)
         let campaign = Campaign(purpose: .upgrade(to: target), nodeNames: ["w-1"])
@@ -75,97 +65,34 @@ struct WaveProofTests {
         let wave = Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [], version: target)
         let proof = WaveProof(policy: Policy(), campaign: campaign, run: "r", time: HandTime())
         let verdict = proof.verdict(on: wave, remaining: ["w-1"], settled: [], in: cluster)
-        guard case .holds = verdict else {
-            Issue.record("\(verdict)")
-            return
-        }
+        #expect(verdict == .holds())
     }
-
-    @Test func `all whose pods have a place start together`() {
-        #expect(guests(["n-1", "n-2"], in: cluster([1000, 1000, 1000, 1000])) == ["n-1", "n-2"])
-    }
-
-    @Test func `fewer start where the room is enough for some of them only`() {
-        // Of 4,000 millicores on each of two nodes 3,000 are taken: one more pod has a place on each.
-        let full = cluster([1000, 1000, 3000, 3000])
-        #expect(guests(["n-1", "n-2"], in: full) == ["n-1", "n-2"])
-        #expect(guests(["n-1", "n-2", "n-3"], in: full).count < 3)
-    }
-
-    @Test func `more than may be out at once start only where nodes are drained ahead`() {
-        let (idle, names) = (cluster([100, 100, 100, 100, 100, 100]), ["n-4", "n-5"])
-        #expect(guests(names, beside: ["n-1", "n-2", "n-3"], in: idle).isEmpty)
-        #expect(guests(names, beside: ["n-1", "n-2", "n-3"], drainingAhead: 1, in: idle) == ["n-4"])
-    }
-
-    @Test func `who has no room for its pods lets the others pass`() {
-        #expect(guests(["n-1", "n-2"], in: cluster([3900, 500, 3000, 3000])) == ["n-2"])
-    }
-
-    @Test func `who has no room for its pods lets the others pass, also where one place is left`() {
-        let full = cluster([3900, 500, 3000, 3000, 0, 0])
-        #expect(guests(["n-1", "n-2"], beside: ["n-5", "n-6"], in: full) == ["n-2"])
-    }
-
-    // MARK: Upgrades
 
     /// What becomes of the wave of `n-2`, the second of three workers, which a colleague has cordoned or which is down.
     ///
-    /// - Parameter server: at which the only API server is.
-    private func verdict(
-        workersAt worker: Version,
-        server: Version,
-        to version: Version,
-        remaining: [String],
-        _ trouble: (inout Node) -> Void
-    ) -> WaveVerdict {
-        let workers = cluster([100, 100, 100])
-        var nodes = workers.nodes
-        for index in nodes.indices { nodes[index].kubeletVersion = worker }
-        trouble(&nodes[1])
-        let labels: Labels = ["node-role.kubernetes.io/control-plane": ""]
-        nodes.append(Node(name: "cp", labels: labels, allocatable: Self.room, kubeletVersion: server))
-        let cluster = Cluster(nodes: nodes, pods: workers.pods, workloads: Array(workers.workloads.values))
-        let proof = WaveProof(
-            policy: Policy(maxOut: .count(2)),
-            campaign: Campaign(purpose: .upgrade(to: Self.target)),
-            run: "r",
-            time: HandTime()
-        )
-        let wave = Wave(number: 4, rounds: 1, nodes: ["n-2"], moves: [], version: version)
-        return proof.verdict(on: wave, remaining: remaining, settled: [], in: cluster)
+    /// - Parameter old: the versions of the workers, and of the only API server.
+    private func verdict(at old: (String, String), to next: Version, _ rest: [String], isDown: Bool) -> WaveVerdict {
+        var nodes = ["n-1", "n-2", "n-3"].map { node($0, at: old.0) } + [node("cp", at: old.1)]
+        if isDown { nodes[1].ready = false } else { nodes[1].unschedulable = true }
+        let campaign = Campaign(purpose: .upgrade(to: Self.target))
+        let proof = WaveProof(policy: Policy(maxOut: .count(2)), campaign: campaign, run: "r", time: HandTime())
+        let wave = Wave(number: 4, rounds: 1, nodes: ["n-2"], moves: [], version: next)
+        let pods = cluster([100, 100, 100]).pods
+        return proof.verdict(on: wave, remaining: rest, settled: [], in: Cluster(nodes, singles: pods))
     }
 
-    private static let target = Version(major: 1, minor: 36, patch: 2)
-    private static let troubles: [@Sendable (inout Node) -> Void] = [{ $0.unschedulable = true }, { $0.ready = false }]
-
-    @Test(arguments: [0, 1])
-    func `a worker that is cordoned or down during an upgrade comes last, and the others go on`(trouble: Int) {
-        let verdict = verdict(
-            workersAt: Version(major: 1, minor: 35, patch: 4),
-            server: Self.target,
-            to: Self.target,
-            remaining: ["n-2", "n-1", "n-3"],
-            Self.troubles[trouble]
-        )
-        guard case .replaced(_, let waves) = verdict else {
-            Issue.record("\(verdict)")
-            return
-        }
-        #expect(Set(waves.dropLast().flatMap(\.nodes)) == ["n-1", "n-3"])
-        #expect(waves.last?.nodes == ["n-2"])
+    @Test(arguments: [false, true])
+    func `a worker that is cordoned or down during an upgrade comes last, and the others go on`(isDown: Bool) {
+        let verdict = verdict(at: ("1.35.4", "1.36.2"), to: Self.target, ["n-2", "n-1", "n-3"], isDown: isDown)
+        let waves: [PlannedWave] = if case .replaced(_, let waves) = verdict { waves } else { [] }
+        #expect(Set(waves.dropLast().flatMap(\.nodes)) == ["n-1", "n-3"] && waves.last?.nodes == ["n-2"], "\(verdict)")
         #expect(waves.allSatisfy { $0.version == "v1.36.2" })
     }
 
     @Test func `a worker that the next version of the control plane would leave too far behind is waited for`() {
         // A kubelet at 1.32 may serve under an API server at 1.35, and not at 1.36.
-        let verdict = verdict(
-            workersAt: Version(major: 1, minor: 32, patch: 9),
-            server: Version(major: 1, minor: 35, patch: 4),
-            to: Version(major: 1, minor: 35),
-            remaining: ["n-2", "n-3", "cp", "n-1", "n-2", "n-3"],
-            Self.troubles[0]
-        )
+        let rest = ["n-2", "n-3", "cp", "n-1", "n-2", "n-3"]
+        let verdict = verdict(at: ("1.32.9", "1.35.4"), to: Version(major: 1, minor: 35), rest, isDown: false)
         let reason = if case .refuted(let reason, _) = verdict { reason } else { "\(verdict)" }
         #expect(reason == "n-2 has been cordoned by somebody else")
     }

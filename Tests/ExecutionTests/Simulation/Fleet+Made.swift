@@ -7,12 +7,7 @@ extension Fleet {
     ///
     /// The scheduler keeps pods of one app apart and cares for nothing else: no campaign is to depend on a wise one. Whole
     /// seconds let much happen at the same moment.
-    static func made(
-        workers: Int,
-        apps: Int,
-        asking requests: Resources,
-        using random: inout SplitMix
-    ) -> Fleet {
+    static func made(workers: Int, apps: Int, asking requests: Resources, using random: inout SplitMix) -> Fleet {
         let ground = FleetGround(Cluster(size: workers + 4, apps: apps, asking: requests, using: &random))
         func number(_ least: Int, _ most: Int) -> Double { Double(least + random.below(most - least + 1)) }
         let (nodes, visits) = (ground.cluster.nodes.count, 0..<FleetTimes.visits)
@@ -32,12 +27,8 @@ extension Cluster {
     fileprivate init(size: Int, apps count: Int, asking requests: Resources, using random: inout SplitMix) {
         var nodes = (1...size).map { number in
             let name = "n\(String(number + 1000).dropFirst())"
-            return Node(
-                name: name,
-                labels: ["kubernetes.io/hostname": name],
-                allocatable: Resources(cpu: 1_000_000, pods: 500),
-                kubeletVersion: Version("v1.35.0")
-            )
+            let (labels, room) = (["kubernetes.io/hostname": name], Resources(cpu: 1_000_000, pods: 500))
+            return Node(name: name, labels: labels, allocatable: room, kubeletVersion: Version("v1.35.0"))
         }
         let apps = (0..<count).map { App(number: $0) }
         var pods: [Pod] = []
@@ -49,12 +40,8 @@ extension Cluster {
             }
         }
         nodes[size - 1].unschedulable = true
-        self.init(
-            nodes: nodes,
-            pods: pods,
-            workloads: apps.map { Workload(id: $0.id, replicas: $0.replicas) },
-            budgets: apps.compactMap(\.budget)
-        )
+        let workloads = apps.map { Workload(id: $0.id, replicas: $0.replicas) }
+        self.init(nodes: nodes, pods: pods, workloads: workloads, budgets: apps.compactMap(\.budget))
     }
 }
 
@@ -75,17 +62,11 @@ private struct App {
 
     /// No two of them may share a node.
     func pod(_ number: Int, on node: String, asking requests: Resources) -> Pod {
-        Pod(
-            id: PodID(namespace: "shop", name: "\(name)-\(number)"),
-            uid: "\(name)-\(number)",
-            labels: ["app": name],
-            node: node,
-            requests: requests,
-            owner: OwnerReference(kind: "ReplicaSet", name: name),
-            workload: id,
-            podAntiAffinity: [
-                PodAffinityTerm(selector: selector, namespaces: ["shop"], topologyKey: "kubernetes.io/hostname")
-            ]
-        )
+        var pod = Pod.only(of: name, on: node)
+        (pod.id.name, pod.uid) = ("\(name)-\(number)", "\(name)-\(number)")
+        (pod.labels, pod.requests) = (["app": name], requests)
+        let apart = PodAffinityTerm(selector: selector, namespaces: ["shop"], topologyKey: "kubernetes.io/hostname")
+        pod.podAntiAffinity = [apart]
+        return pod
     }
 }

@@ -37,24 +37,13 @@ final class MortalPorts: ClusterControl, NodeShell, RunJournal, CampaignStore {
     private let hold = Mutex<(holder: String, isLost: Bool)?>(nil)
     private let isBlind = Mutex(false)
 
-    init(
-        _ shared: Shared,
-        time: any Timepiece,
-        dyingAt death: Int?,
-        serviceTime: Duration = .seconds(3),
-        on machine: String = firstMachine
-    ) {
-        self.machine = machine
-        self.serviceTime = serviceTime
-        self.shared = shared
-        self.time = time
-        self.death = death
+    init(_ voyage: Voyage, dyingAt death: Int? = nil, on machine: String = firstMachine) {
+        (shared, time, serviceTime) = (voyage.shared, voyage.stage, voyage.serviceTime)
+        (self.machine, self.death) = (machine, death)
     }
 
-    var hasDied: Bool { isDead.withLock { $0 } }
-
     private func instant() throws {
-        if hasDied { throw Death() }
+        if isDead.withLock({ $0 }) { throw Death() }
         let count = shared.instants.withLock { count in
             count += 1
             return count

@@ -41,7 +41,7 @@ final class Rivalry: Sendable {
         voyage.quorum = Members(names: members, shared: voyage.shared)
         func moment() -> Duration { .seconds(random.below(240)) }
         var script = Script(pause: .seconds(60 + random.below(600)))
-        voyage.shared.state.withLock { state in
+        voyage.change { state in
             state.members = members
             state.faults.nodesFail = true
             let begin = moment()
@@ -66,12 +66,9 @@ final class Rivalry: Sendable {
 
     /// - Returns: how the campaign ended; nil where it hangs.
     func play() -> Conclusion? {
-        let result = voyage.stage.play(
-            { try await self.campaign() },
-            pass: { now in
-                self.cast.withLock(\.self).compactMap { $0.pass(to: now) }.min()
-            }
-        )
+        let result = voyage.stage.play({ try await self.campaign() }) { now in
+            cast.withLock(\.self).compactMap { $0.pass(to: now) }.min()
+        }
         return (try? result?.get()) ?? nil
     }
 
@@ -91,33 +88,22 @@ final class Rivalry: Sendable {
         var conclusion = first
         for number in 0..<12 where conclusion != .finished {
             try await voyage.stage.sleep(until: voyage.stage.now + script.pause)
-            voyage.shared.state.withLock { $0.releaseCordons(but: voyage.foreign) }
+            voyage.change { $0.releaseCordons(but: voyage.foreign) }
             // Whoever comes next takes the run over on a new machine, or goes on where it was last.
-            let last = voyage.state.stored.flatMap { try? KeptCampaign(text: $0.text) }?.holder ?? "a"
+            let last = (try? voyage.kept)?.holder ?? "a"
             conclusion = number % 3 == 2 ? await takeOver(on: "c\(number)") : await live(on: last)
         }
         return conclusion
     }
 
-    /// What lies in the cluster becomes that machine's journal.
     private func takeOver(on machine: String) async -> Conclusion? {
-        let stored = voyage.state.stored
-        guard let story = stored.flatMap({ try? KeptCampaign(text: $0.text) })?.story else { return nil }
-        voyage.shared.state.withLock { state in
-            state.disks[machine] = story.map { JournalLine(at: $0.at, event: $0.event) }
-        }
+        guard (try? voyage.fetchJournal(to: machine)) == true else { return nil }
         return await live(on: machine, takesOver: true)
     }
 
     /// - Returns: nil where the process ended by an error.
     private func live(on machine: String, takesOver: Bool = false, interrupts: [Duration] = []) async -> Conclusion? {
-        let ports = MortalPorts(
-            voyage.shared,
-            time: voyage.stage,
-            dyingAt: nil,
-            serviceTime: voyage.serviceTime,
-            on: machine
-        )
+        let ports = MortalPorts(voyage, on: machine)
         cast.withLock { $0.append(ports) }
         let run = voyage.process(ports, holder: machine, takesOver: takesOver)
         return await withTaskGroup(of: Conclusion?.self) { group in

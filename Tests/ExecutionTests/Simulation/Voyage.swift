@@ -12,20 +12,20 @@ import Testing
 struct Voyage {
     static let start = Fleet.start
 
-    var shared: MortalPorts.Shared
-    var stage: Stage
-    var waves: [[String]]
+    let shared: MortalPorts.Shared
+    let stage = Stage(at: start)
+    let waves: [[String]]
     var steps = [PlaybookStep(name: "patch", run: "patch"), PlaybookStep(name: "reboot", reboot: true)]
     /// Done on every machine before any node leaves service.
     var preparations: [PlaybookStep] = [] {
         didSet {
             outline.prepares = Set(outline.steps.keys)
-            shared.state.withLock { $0.preparations = Set(preparations.map(\.name)) }
+            change { $0.preparations = Set(preparations.map(\.name)) }
         }
     }
     var outline: RolloutOutline
     /// Nodes that somebody else has cordoned before.
-    var foreign: Set<String> = []
+    let foreign: Set<String>
     var gates: (any GateWatch)?
     var quorum: (any QuorumWatch)?
     var gateSettings: [GateSettings] = []
@@ -40,37 +40,72 @@ struct Voyage {
         let remains = Remains(seed: seed, workers: workers, apps: apps, asking: requests)
         foreign = Set(remains.nodes.values.filter(\.unschedulable).map(\.name))
         let planned = Array(remains.nodes.keys.sorted().prefix(workers))
-        waves = stride(from: 0, to: planned.count, by: waveSize).map {
-            Array(planned[$0..<min($0 + waveSize, planned.count)])
-        }
+        waves = stride(from: 0, to: workers, by: waveSize).map { Array(planned[$0...].prefix(waveSize)) }
         shared = MortalPorts.Shared(remains)
-        stage = Stage(at: Self.start)
-        outline = RolloutOutline(
-            waves: zip(1..., waves).map { Wave(number: $0, rounds: 1, nodes: $1, moves: []) },
-            steps: Dictionary(uniqueKeysWithValues: planned.map { ($0, ["patch", "reboot"]) }),
-            steers: true
-        )
+        outline = RolloutOutline(waves, steps: ["patch", "reboot"])
+        outline.steers = true
+    }
+
+    /// From and to so many seconds after the start.
+    static func seconds(_ range: ClosedRange<Int>) -> ClosedRange<Instant> {
+        (start + .seconds(range.lowerBound))...(start + .seconds(range.upperBound))
+    }
+
+    /// Both steps can be taken back.
+    mutating func allowUndo() {
+        steps[0].undo = "take it back"
+        outline.undoable = outline.steps.mapValues { _ in [0, 1] }
+    }
+
+    /// Maintenance windows in these minutes of each day, for services of so many seconds.
+    mutating func open(daily minutes: Range<Int>..., in zone: ZoneClock = .utc, forServicesOf seconds: Int) {
+        let windows = minutes.map {
+            MaintenanceWindow(days: Set(0...6), start: $0.lowerBound, end: $0.upperBound, zone: zone)
+        }
+        outline.windows = WindowSchedule(windows)
+        outline.expected = ExpectedTimes(service: .seconds(seconds), round: .seconds(60))
     }
 
     /// One process's life.
     ///
+    /// - Parameter meddling: what somebody does to the world whenever time passes.
     /// - Returns: nil where the process died.
     func live(
         dyingAt death: Int? = nil,
         aborts: Bool = false,
         holder: String = "a",
         takesOver: Bool = false,
-        report: @escaping @Sendable (RunNews) -> Void = { _ in }
+        report: @escaping @Sendable (RunNews) -> Void = { _ in },
+        meddling: (inout Remains, Instant) -> Void = { _, _ in }
     ) throws -> Conclusion? {
-        let ports = MortalPorts(shared, time: stage, dyingAt: death, serviceTime: serviceTime)
+        let ports = MortalPorts(self, dyingAt: death)
         let run = process(ports, aborts: aborts, holder: holder, takesOver: takesOver, report: report)
-        let result = stage.play({ try await run.run() }, pass: { ports.pass(to: $0) })
-        let outcome = try #require(result, "the run hangs: nothing is left to wait for")
-        switch outcome {
-        case .success(let conclusion): return conclusion
-        case .failure(is Death): return nil
-        case .failure(let error): throw error
+        let result = stage.play({ try await run.run() }) { now in
+            change { meddling(&$0, now) }
+            return ports.pass(to: now)
         }
+        let outcome = try #require(result, "the run hangs: nothing is left to wait for")
+        do { return try outcome.get() } catch is Death { return nil }
+    }
+
+    /// A process that dies at this instant.
+    @discardableResult func die(at death: Int, sourceLocation: SourceLocation = #_sourceLocation) throws -> Voyage {
+        try #require(try live(dyingAt: death) == nil, "no death at \(death)", sourceLocation: sourceLocation)
+        return self
+    }
+
+    /// A process that brings the campaign to its end, keeps all that the journal held, and leaves all done once.
+    @discardableResult func finish(
+        _ comment: Comment = "at the end",
+        holder: String = "a",
+        takesOver: Bool = false,
+        sourceLocation: SourceLocation = #_sourceLocation
+    ) throws -> Voyage {
+        let acknowledged = events
+        #expect(try live(holder: holder, takesOver: takesOver) == .finished, comment, sourceLocation: sourceLocation)
+        #expect(events.starts(with: acknowledged), comment, sourceLocation: sourceLocation)
+        expectDoneOnce(comment, sourceLocation: sourceLocation)
+        return self
     }
 
     func process(
@@ -80,8 +115,19 @@ struct Voyage {
         takesOver: Bool = false,
         report: @escaping @Sendable (RunNews) -> Void = { _ in }
     ) -> CampaignRun {
-        CampaignRun(
-            setup(aborts: aborts, holder: holder, takesOver: takesOver),
+        let hand = RunHand(who: "ops@a", process: 1, release: "1", plan: "", steps: StepList.lists(of: outline.steps))
+        let setup = RunSetup(
+            run: .first,
+            outline: outline,
+            jobs: outline.nodeJobs(steps, after: preparations),
+            hand: hand,
+            abortsRun: aborts,
+            holder: holder,
+            takesOver: takesOver,
+            gates: gateSettings
+        )
+        return CampaignRun(
+            setup,
             control: ports,
             shell: ports,
             journal: ports,
@@ -94,45 +140,33 @@ struct Voyage {
         )
     }
 
-    private func job(_ target: NodeTarget) -> NodeJob {
-        let needed = preparations.isEmpty ? nil : "ask"
-        return NodeJob(target: target, needed: needed, preparations: preparations, steps: steps, variables: [:])
-    }
-
-    private func setup(aborts: Bool, holder: String, takesOver: Bool) -> RunSetup {
-        let jobs = Dictionary(
-            uniqueKeysWithValues: outline.steps.keys.map { name in
-                let target = NodeTarget(node: name, ssh: NodeSSH(host: name, port: 22, user: "root"))
-                return (name, job(target))
-            }
-        )
-        return RunSetup(
-            run: RunRecord(id: "run-1", startedAt: Self.start, startedBy: "ops@a", cluster: "sim", plan: ""),
-            outline: outline,
-            jobs: jobs,
-            hand: RunHand(
-                who: "ops@a",
-                process: 1,
-                release: "test",
-                plan: "",
-                steps: StepList.lists(of: outline.steps)
-            ),
-            abortsRun: aborts,
-            holder: holder,
-            takesOver: takesOver,
-            gates: gateSettings
-        )
+    /// What lies in the cluster becomes a machine's journal; false where nothing lies there.
+    func fetchJournal(to machine: String = MortalPorts.firstMachine) throws -> Bool {
+        guard let story = try kept?.story else { return false }
+        change { $0.disks[machine] = story.map { JournalLine(at: $0.at, event: $0.event) } }
+        return true
     }
 
     /// Somebody sets the machine's clock.
     func setClock(by duration: Duration) {
         stage.jump(by: duration)
-        shared.state.withLock { $0.clockError += duration }
+        change { $0.clockError += duration }
     }
+
+    func change(_ body: (inout Remains) -> Void) { shared.state.withLock { body(&$0) } }
 
     var state: Remains { shared.state.withLock { $0 } }
     var instants: Int { shared.instants.withLock { $0 } }
     var events: [Event] { state.journal.compactMap(\.event) }
+    /// Why waves were held back.
+    var holds: [String] { events.compactMap(\.whyHeld) }
+    var cordoned: Set<String> { Set(state.nodes.values.filter(\.unschedulable).map(\.name)) }
+    /// The run's copy in the cluster.
+    var kept: KeptCampaign? { get throws { try state.stored.map { try KeptCampaign(text: $0.text) } } }
+
+    func moments(of isMeant: (Event) -> Bool) -> [Instant] {
+        state.journal.filter { $0.event.map(isMeant) == true }.map(\.at)
+    }
 
     /// Every node serviced exactly once, nothing of ours left behind, nothing of others' touched, no budget broken.
     func expectDoneOnce(_ comment: Comment, sourceLocation: SourceLocation = #_sourceLocation) {
@@ -143,7 +177,6 @@ struct Voyage {
             #expect(done == once, "\(comment): \(name)", sourceLocation: sourceLocation)
             #expect(state.hosts[name]?.boot == 2, "\(comment): \(name)", sourceLocation: sourceLocation)
         }
-        let cordoned = Set(state.nodes.values.filter(\.unschedulable).map(\.name))
         #expect(cordoned == foreign, comment, sourceLocation: sourceLocation)
         #expect(foreign.allSatisfy { state.nodes[$0]?.cordonOwner == nil }, comment, sourceLocation: sourceLocation)
         #expect(state.marks.isEmpty, comment, sourceLocation: sourceLocation)
