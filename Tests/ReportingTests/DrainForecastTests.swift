@@ -26,13 +26,8 @@ struct DrainForecastTests {
 
     @Test(arguments: cases)
     func `a pod that may leave is told with what its budget makes of that`(_ example: Case) {
-        let pod = Pod(
-            id: PodID(namespace: "db", name: "pg-1"),
-            labels: ["app": "pg"],
-            node: "w-1",
-            ready: example.isReady,
-            owner: OwnerReference(kind: "Cluster", name: "pg")
-        )
+        var pod = Pod(id: PodID(namespace: "db", name: "pg-1"), labels: ["app": "pg"], node: "w-1")
+        (pod.ready, pod.owner) = (example.isReady, OwnerReference(kind: "Cluster", name: "pg"))
         let budget = DisruptionBudget(
             id: BudgetID(namespace: "db", name: "pg"),
             selector: LabelSelector(matchLabels: ["app": "pg"]),
@@ -49,38 +44,22 @@ struct DrainForecastTests {
     private static func text(_ pods: [Pod], _ budgets: [DisruptionBudget] = [], movingTo places: [String]) -> String {
         let nodes = ["w-1", "w-2"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
         let moves = zip(pods, places).map { Move(pod: $0.id, from: "w-1", to: $1) }
-        let plan = Plan(
-            campaign: Campaign(purpose: .replace(node: "w-1", with: nil), awaitsUncordon: true),
-            policy: Policy(),
-            createdAt: Instant(milliseconds: 0),
-            waves: [Wave(number: 1, rounds: moves.count, nodes: ["w-1"], moves: moves)],
-            findings: [],
-            bounds: Bounds(waves: 1, rounds: 1, evictions: 1)
-        )
+        let plan = Plan([Wave(number: 1, rounds: moves.count, nodes: ["w-1"], moves: moves)], of: .handDrain)
         return DrainForecast(plan, for: "w-1", in: Cluster(nodes: nodes, pods: pods, budgets: budgets)).text
     }
 
     @Test(arguments: [(["w-1", "w-1"], false), (["w-1", "w-2"], true)])
     func `no round awaits replacements if all pods wait for the node`(places: [String], awaits: Bool) {
-        let pods = [1, 2].map { number in
-            Pod(
-                id: PodID(namespace: "shop", name: "web-\(number)"),
-                node: "w-1",
-                owner: OwnerReference(kind: "ReplicaSet", name: "web")
-            )
-        }
+        let owner = OwnerReference(kind: "ReplicaSet", name: "web")
+        let pods = [1, 2].map { Pod(id: PodID(namespace: "shop", name: "web-\($0)"), node: "w-1", owner: owner) }
         let text = Self.text(pods, movingTo: places)
         #expect(text.contains("2 of 2 pods would leave"), "\(text)")
         #expect(text.contains("replacements") == awaits, "\(text)")
     }
 
     @Test func `a guard pod of OpenShift is not said to have a DaemonSet`() {
-        let pod = Pod(
-            id: PodID(namespace: "openshift-etcd", name: "etcd-guard-w-1"),
-            labels: ["app": "guard"],
-            node: "w-1",
-            owner: OwnerReference(kind: "DaemonSet", name: "guard")
-        )
+        let id = PodID(namespace: "openshift-etcd", name: "etcd-guard-w-1")
+        let pod = Pod(id: id, labels: ["app": "guard"], node: "w-1", owner: .init(kind: "DaemonSet", name: "guard"))
         let text = Self.text([pod], movingTo: [])
         #expect(text.contains("OpenShift would make it again right here"), "\(text)")
         #expect(!text.contains("DaemonSet"), "\(text)")

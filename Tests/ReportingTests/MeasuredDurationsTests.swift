@@ -7,17 +7,11 @@ import Testing
 struct MeasuredDurationsTests {
     private let defaults = DurationEstimates()
 
-    private func node(
-        _ name: String,
-        drain: Double,
-        service: Double,
-        recovery: Double = 0,
-        state: NodePhase = .recovered
-    ) -> Report.Node {
+    private func node(_ name: String, drain: Double, service: Double, recovery: Double = 0) -> Report.Node {
         Report.Node(
             node: name,
             wave: 1,
-            state: state,
+            state: .recovered,
             outOfService: drain + service,
             drain: drain,
             service: service,
@@ -30,11 +24,8 @@ struct MeasuredDurationsTests {
         )
     }
 
-    @Test func `nothing measured leaves the defaults`() {
+    @Test func `no service or four of them leave the defaults, and five are a range`() {
         #expect(MeasuredDurations([]).estimates() == defaults)
-    }
-
-    @Test func `four services are no range yet, five are`() {
         let nodes = (1...5).map { node("w-\($0)", drain: 0, service: Double($0 * 100)) }
         #expect(MeasuredDurations(Array(nodes.dropLast())).estimates() == defaults)
         let measured = MeasuredDurations(nodes)
@@ -70,7 +61,8 @@ struct MeasuredDurationsTests {
     }
 
     @Test func `a node that failed, or was not serviced, measures nothing`() {
-        let nodes = [node("w-1", drain: 5, service: 300, state: .failed), node("w-2", drain: 5, service: 0)]
+        var nodes = [node("w-1", drain: 5, service: 300), node("w-2", drain: 5, service: 0)]
+        nodes[0].state = .failed
         #expect(MeasuredDurations(nodes).services == 0)
     }
 }

@@ -6,10 +6,10 @@ import Testing
 
 /// What a page owes its readers, beyond looking as recorded.
 struct PageTests {
-    static let pages = [ReportLanguage.en, .ko].map { ReportPage.render(PeriodStory.report(), language: $0) }
+    static let pages = [ReportLanguage.en, .ko].map { PeriodStory.whole.page(in: $0) }
 
     @Test(arguments: pages) func `every figure is the JSON's`(page: String) throws {
-        let json = try JSONDecoder().decode(JSON.self, from: JSONEncoder().encode(PeriodStory.report()))
+        let json = try JSON(of: PeriodStory.whole)
         let figures = page.matches(of: /<data value="([^"]*)" data-path="([^"]*)">/)
         #expect(figures.count > 40)
         for figure in figures {
@@ -17,13 +17,11 @@ struct PageTests {
         }
     }
 
-    @Test(arguments: pages) func `the page holds its own JSON, and nothing in it can end the element`(
-        page: String
-    ) throws {
+    @Test(arguments: pages) func `the page holds its own JSON, which cannot end its element`(page: String) throws {
         let start = try #require(page.firstRange(of: "id=\"report\">")).upperBound
         let end = try #require(page[start...].firstRange(of: "</script>")).lowerBound
         let report = try JSONDecoder().decode(PeriodReport.self, from: Data(page[start..<end].utf8))
-        #expect(report == PeriodStory.report())
+        #expect(report == PeriodStory.whole)
         #expect(page.matches(of: /<script/).count == 1)
     }
 
@@ -34,7 +32,7 @@ struct PageTests {
     }
 
     @Test func `names cannot become markup`() {
-        var report = PeriodStory.report()
+        var report = PeriodStory.whole
         report.cluster = "</script><img src=x onerror=alert(1)>\"'&"
         report.workloads[0].workload = "<b>x</b>"
         let page = ReportPage.render(report, language: .en)
@@ -63,9 +61,8 @@ struct PageTests {
     }
 
     /// Names, moments and drawings' coordinates are the same in every language.
-    @Test func `a Korean page has no English left`() throws {
-        let page = ReportPage.render(PeriodStory.report(), language: .ko)
-        #expect(PageWords.english(in: page, names: ["shop", "web"]).isEmpty)
+    @Test func `a Korean page has no English left`() {
+        #expect(PageWords.english(in: Self.pages[1], names: ["shop", "web"]).isEmpty)
     }
 }
 

@@ -15,7 +15,7 @@ import Testing
         process.standardOutput = writing
         process.standardError = writing
         try process.run()
-        reading.fileHandleForWriting.write(Data(PeriodMetrics.render(PeriodStory.report()).utf8))
+        reading.fileHandleForWriting.write(Data(PeriodMetrics.render(PeriodStory.whole).utf8))
         try reading.fileHandleForWriting.close()
         let output = try writing.fileHandleForReading.readToEnd() ?? Data()
         process.waitUntilExit()

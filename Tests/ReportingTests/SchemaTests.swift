@@ -3,32 +3,33 @@ import Reporting
 import Testing
 
 struct SchemaTests {
+    private let schema: JSON
+
+    init() throws { schema = try JSON(file: "../../docs/report.schema.json") }
+
     @Test func `the schema names exactly the keys of a report`() throws {
-        let schema = try JSON(file: "../../docs/report.schema.json")
         let report = try JSON(file: "Golden/felt.json")
         #expect(Self.differences(report, schema, at: "report") == [])
     }
 
     @Test func `what a report always has is required, and nothing else is`() throws {
-        let schema = try JSON(file: "../../docs/report.schema.json")
-        let encoded = try JSONEncoder().encode(Story().report())
-        let running = try JSONDecoder().decode(JSON.self, from: encoded)
+        let running = try JSON(of: Story().report())
         #expect(running.keys == schema["required"].strings.sorted())
         #expect(running["run"].keys == schema["properties"]["run"]["required"].strings.sorted())
         #expect(running["mttr"] == .null && running["nodeMeanTimeOut"] == .null)
     }
 
-    @Test func `the schema lists the states a run can have`() throws {
-        let schema = try JSON(file: "../../docs/report.schema.json")
+    @Test func `the schema lists the states a run can have`() {
         let states = schema["properties"]["run"]["properties"]["state"]["enum"].strings
         #expect(states.sorted() == Report.Run.State.allCases.map(\.rawValue).sorted())
     }
 
     @Test func `a report comes back from its JSON`() throws {
         for report in [GoldenTests.felt.report(), Story().report()] {
-            let encoded = try JSONEncoder().encode(report)
-            #expect(try JSONDecoder().decode(Report.self, from: encoded) == report)
+            #expect(try JSONDecoder().decode(Report.self, from: JSONEncoder().encode(report)) == report)
         }
+        let period = PeriodStory.whole
+        #expect(try JSONDecoder().decode(PeriodReport.self, from: JSONEncoder().encode(period)) == period)
     }
 
     private static func differences(_ value: JSON, _ schema: JSON, at path: String) -> [String] {
@@ -57,6 +58,10 @@ enum JSON: Decodable, Equatable {
     init(file: String) throws {
         let folder = URL(filePath: #filePath).deletingLastPathComponent()
         self = try JSONDecoder().decode(JSON.self, from: try Data(contentsOf: folder.appending(path: file)))
+    }
+
+    init(of value: some Encodable) throws {
+        self = try JSONDecoder().decode(JSON.self, from: JSONEncoder().encode(value))
     }
 
     init(from decoder: any Decoder) throws {

@@ -38,20 +38,9 @@ struct TextTableTests {
     @Test func `the widest of the columns that may shrink is cut first`() {
         var table = TextTable([.left("A", mayShrink: true), .left("B"), .left("C", mayShrink: true)])
         table.add([.init("a-rather-long-name"), .init("fixed-width"), .init("twelve-wide!")])
-        #expect(
-            table.render(width: 36, color: false) == """
-                A           B            C
-                a-rather-…  fixed-width  twelve-wid…
-
-                """
-        )
-        #expect(
-            table.render(width: 10, color: false) == """
-                A         B            C
-                a-rathe…  fixed-width  twelve-…
-
-                """
-        )
+        let (wide, narrow) = (table.render(width: 36, color: false), table.render(width: 10, color: false))
+        #expect(wide == "A           B            C\na-rather-…  fixed-width  twelve-wid…\n")
+        #expect(narrow == "A         B            C\na-rathe…  fixed-width  twelve-…\n")
     }
 
     @Test func `a terminal that is too narrow for all columns goes without the extra ones, the last first`() {

@@ -91,7 +91,7 @@ import Testing
     }
 
     private static func browse(
-        _ report: PeriodReport = PeriodStory.report(),
+        _ report: PeriodReport = PeriodStory.whole,
         language: ReportLanguage = .en,
         _ body: (Browser) throws -> Void
     ) throws {
