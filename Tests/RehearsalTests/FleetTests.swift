@@ -34,13 +34,11 @@ struct FleetTests {
         let pod = try #require(fleet.pod("web-0"))
         let workload = fleet.ground.workload[pod]
         fleet.retune(workload, to: .maxUnavailable(.count(0)))
-        let refusal = fleet.evict(uid: "web-0")
-        #expect(refusal == .budgetSpent(message: "its budget is spent"))
+        #expect(fleet.evict(uid: "web-0") == .budgetSpent(message: "its budget is spent"))
         let budget = fleet.picture.budgets.first { $0.id.name == "web" }
         #expect(budget?.rule == .maxUnavailable(.count(0)) && budget?.status?.disruptionsAllowed == 0)
         fleet.retune(workload, to: .maxUnavailable(.count(1)))
-        let answer = fleet.evict(uid: "web-0")
-        #expect(answer == .admitted)
+        #expect(fleet.evict(uid: "web-0") == .admitted)
     }
 
     @Test func `a budget over two workloads lets one pod go at a time, whosever it is`() {
@@ -48,8 +46,7 @@ struct FleetTests {
         let answers = [fleet.evict(uid: "web-0"), fleet.evict(uid: "db-0")]
         #expect(answers == [.admitted, .budgetSpent(message: "its budget is spent")])
         _ = fleet.pass(to: Fleet.start + .seconds(3600))
-        let later = fleet.evict(uid: "db-0")
-        #expect(later == .admitted)
+        #expect(fleet.evict(uid: "db-0") == .admitted)
     }
 
     @Test func `an operator that counts nodes lets all pods of one go, and then those of the next`() {
@@ -61,8 +58,7 @@ struct FleetTests {
         let other = fleet.evict(uid: "web-0")
         #expect(answers == [.admitted, .admitted] && other == .budgetSpent(message: "its budget is spent"))
         _ = fleet.pass(to: Fleet.start + .seconds(3600))
-        let later = fleet.evict(uid: "web-0")
-        #expect(later == .admitted)
+        #expect(fleet.evict(uid: "web-0") == .admitted)
     }
 
     @Test func `a pod is deleted past its budget`() {
@@ -71,8 +67,8 @@ struct FleetTests {
         #expect(answers == [.budgetSpent(message: "its budget is spent"), .admitted, .gone])
     }
 
-    @Test func `a pod whose volume is in one zone starts nowhere else`() throws {
-        var cluster = Shop.cluster()
+    @Test func `a pod whose volume is in one zone starts nowhere else`() {
+        var cluster = Shop.cluster().changing("tool-0") { $0.claims = ["data"] }
         for var node in cluster.nodes {
             node.labels["zone"] = node.name == "node-3" ? "a" : "b"
             cluster.apply(.node(node))
@@ -83,13 +79,9 @@ struct FleetTests {
             nodeAffinity: [NodeSelectorTerm(matchExpressions: [.init(key: "zone", operator: .in, values: ["a"])])]
         )
         cluster.apply(.volume(volume))
-        var pod = try #require(cluster.pod(PodID(namespace: "shop", name: "tool-0")))
-        pod.claims = ["data"]
-        cluster.apply(.pod(pod))
         var fleet = Self.fleet(cluster)
         _ = fleet.cordon(node: "node-3", owner: "run-1")
-        let answer = fleet.evict(uid: "tool-0")
-        #expect(answer == .admitted)
+        #expect(fleet.evict(uid: "tool-0") == .admitted)
         _ = fleet.pass(to: Fleet.start + .seconds(3600))
         let waiting = fleet.picture.pods.first { $0.workload?.name == "tool" }
         #expect(waiting?.phase == .pending && waiting?.node == nil)

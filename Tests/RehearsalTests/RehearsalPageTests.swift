@@ -14,8 +14,7 @@ struct RehearsalPageTests {
     }
 
     @Test func `the page has both pictures, and is whole without a network`() async {
-        let cluster = Shop.cluster()
-        let rehearsal = Rehearsal(Shop.plan(on: cluster), on: cluster, NightConditions(), pace: .eager, seed: 1)
+        let rehearsal = Shop.rehearsal(rates: FaultRates())
         let nights = await rehearsal.nights(20)
         let report = RehearsalReport(rehearsal, nights, window: 3600, badUpdate: await rehearsal.badUpdate(nights: 2))
         let words = RehearsalText(

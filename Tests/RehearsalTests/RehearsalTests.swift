@@ -9,176 +9,118 @@ import Testing
 @testable import Rehearsal
 
 struct RehearsalTests {
-    private static let cluster = Shop.cluster()
-
-    private func rehearsal(_ rates: FaultRates = .none, seed: UInt64 = 1) -> Rehearsal {
-        let plan = Shop.plan(on: Self.cluster)
-        return Rehearsal(plan, on: Self.cluster, NightConditions(rates: rates), pace: .eager, seed: seed)
-    }
-
-    @Test func `where nothing goes wrong every night ends, and only a single pod is missed`() async throws {
-        let rehearsal = rehearsal()
-        let nights = await rehearsal.nights(10)
-        #expect(nights.allSatisfy { $0.end == .done && $0.returns.count == 6 })
+    /// Expects that every night serves all six nodes in time.
+    ///
+    /// - Returns: the workloads that were missed, each with its share of the nights.
+    @discardableResult private func missed(
+        on cluster: Cluster,
+        waivers: [Waiver] = [],
+        nights count: Int = 5,
+        sourceLocation: SourceLocation = #_sourceLocation
+    ) async -> [String: Double] {
+        let rehearsal = Shop.rehearsal(on: cluster, Policy(maxOut: .count(2), waivers: waivers))
+        let nights = await rehearsal.nights(count)
         let report = RehearsalReport(rehearsal, nights, window: nil)
-        #expect(report.fits == 1 && report.halted == 0 && report.surelyDone == 6)
-        #expect(report.workloads.map(\.workload) == ["shop/tool"])
-        #expect(report.workloads.first?.share == 1)
+        let reason: Comment = "\(report.reason ?? "")"
+        #expect(nights.allSatisfy { $0.end == .done && $0.returns.count == 6 }, reason, sourceLocation: sourceLocation)
+        #expect(report.fits == 1 && report.halted == 0 && report.surelyDone == 6, sourceLocation: sourceLocation)
+        return Dictionary(uniqueKeysWithValues: report.workloads.map { ($0.workload, $0.share) })
     }
 
-    @Test func `pods follow the labels of their node to the one that takes its place`() async throws {
-        var cluster = Self.cluster
-        var old = try #require(cluster.node("node-1"))
-        old.labels["pool"] = "web"
-        cluster.apply(.node(old))
-        var pod = try #require(cluster.pods.first { $0.id.name == "web-0" })
-        pod.nodeSelector = ["pool": "web"]
-        cluster.apply(.pod(pod))
-        let plan = Shop.plan(.replace(node: "node-1", with: "node-6"), on: cluster)
-        let rehearsal = Rehearsal(plan, on: cluster, NightConditions(rates: .none), pace: .eager, seed: 1)
-        let nights = await rehearsal.nights(4)
-        #expect(plan.nodes == ["node-1"] && nights.allSatisfy { $0.end == .done })
-    }
-
-    @Test func `a replacement does not wait for a pod that an operator makes for the old node alone`() async {
-        var cluster = Self.cluster
-        let helper = WorkloadID(kind: "Deployment", namespace: "rook-ceph", name: "exporter-1")
-        cluster.apply(.workload(Workload(id: helper, replicas: 1)))
-        let pod = Pod(
-            id: PodID(namespace: "rook-ceph", name: "exporter-1"),
-            labels: ["app": "rook-ceph-exporter"],
-            node: "node-1",
-            owner: OwnerReference(kind: "ReplicaSet", name: "exporter-1"),
-            workload: helper,
-            nodeSelector: ["kubernetes.io/hostname": "node-1"]
-        )
-        cluster.apply(.pod(pod))
-        let plan = Shop.plan(.replace(node: "node-1", with: nil), on: cluster)
-        let rehearsal = Rehearsal(plan, on: cluster, NightConditions(rates: .none), pace: .eager, seed: 1)
-        let nights = await rehearsal.nights(2)
-        #expect(plan.nodes == ["node-1"] && nights.allSatisfy { $0.end == .done })
+    @Test func `where nothing goes wrong every night ends, and only a single pod is missed`() async {
+        #expect(await missed(on: Shop.cluster(), nights: 10) == ["shop/tool": 1])
     }
 
     @Test func `a single pod that starts first is not missed`() async {
-        let cluster = Self.cluster.withPods(
-            Self.cluster.pods.map { pod in
-                var pod = pod
-                pod.startsFirst = pod.workload?.name == "tool"
-                return pod
-            }
-        )
-        let plan = Shop.plan(on: cluster)
-        let rehearsal = Rehearsal(plan, on: cluster, NightConditions(rates: .none), pace: .eager, seed: 1)
-        let nights = await rehearsal.nights(10)
-        #expect(nights.allSatisfy { $0.end == .done && $0.returns.count == 6 })
-        #expect(RehearsalReport(rehearsal, nights, window: nil).workloads.isEmpty)
+        #expect(await missed(on: Shop.cluster().changing("tool-0") { $0.startsFirst = true }, nights: 10).isEmpty)
     }
 
-    private func report(on cluster: Cluster, _ policy: Policy = Policy(maxOut: .count(2))) async -> RehearsalReport {
-        let plan = Shop.plan(on: cluster, policy)
-        let rehearsal = Rehearsal(plan, on: cluster, NightConditions(rates: .none), pace: .eager, seed: 1)
-        return RehearsalReport(rehearsal, await rehearsal.nights(5), window: nil)
+    @Test func `a small snapshot, which has no UIDs, plays like any other`() async {
+        await missed(on: Shop.cluster().changing { $0.uid = "" }, nights: 1)
     }
 
     @Test func `one budget for several workloads stops no night`() async {
-        let report = await report(on: Shop.cluster(under: .minAvailable(.count(5)), apps: ["web", "db"]))
-        #expect(report.fits == 1 && report.surelyDone == 6, "\(report.reason ?? "")")
+        await missed(on: Shop.cluster(under: .minAvailable(.count(5)), apps: ["web", "db"]))
     }
 
     @Test func `a budget that counts the pods of a DaemonSet as well stops no night`() async {
         var cluster = Shop.cluster(under: .minAvailable(.count(8)), apps: ["web", "agent"])
+        let owner = OwnerReference(kind: "DaemonSet", name: "agent")
         for node in cluster.nodes {
-            let agent = Pod(
-                id: PodID(namespace: "shop", name: "agent-\(node.name)"),
-                labels: ["app": "agent"],
-                node: node.name,
-                owner: OwnerReference(kind: "DaemonSet", name: "agent")
-            )
-            cluster.apply(.pod(agent))
+            let id = PodID(namespace: "shop", name: "agent-\(node.name)")
+            cluster.apply(.pod(Pod(id: id, labels: ["app": "agent"], node: node.name, owner: owner)))
         }
-        let report = await report(on: cluster)
-        #expect(report.fits == 1 && report.surelyDone == 6, "\(report.reason ?? "")")
+        await missed(on: cluster)
     }
 
     @Test func `a virtual machine that migrates holds no night up, and nobody misses it`() async {
         let keeper = DisruptionBudget.Keeper(name: "KubeVirt", deed: "migrates it", movesWhileRunning: true)
-        let report = await report(on: Shop.cluster(under: .minAvailable(.count(1)), keptBy: keeper, apps: ["tool"]))
-        #expect(report.fits == 1 && report.surelyDone == 6, "\(report.reason ?? "")")
-        #expect(report.workloads.isEmpty)
+        #expect(await missed(on: Shop.cluster(under: .minAvailable(.count(1)), keptBy: keeper, apps: ["tool"])).isEmpty)
     }
 
     @Test func `an ingress on one node alone is down while that node is serviced`() async {
-        var cluster = Self.cluster
-        var pod = Pod(
-            id: PodID(namespace: "shop", name: "ingress-1"),
-            node: "node-6",
-            owner: OwnerReference(kind: "DaemonSet", name: "ingress"),
-            workload: WorkloadID(kind: "DaemonSet", namespace: "shop", name: "ingress")
-        )
-        pod.hostPorts = [HostPort(port: 443)]
+        var cluster = Shop.cluster()
+        var pod = Pod(id: PodID(namespace: "shop", name: "ingress-1"), node: "node-6", hostPorts: [HostPort(port: 443)])
+        pod.owner = OwnerReference(kind: "DaemonSet", name: "ingress")
+        pod.workload = WorkloadID(kind: "DaemonSet", namespace: "shop", name: "ingress")
         cluster.apply(.pod(pod))
-        let report = await report(on: cluster)
-        #expect(report.fits == 1 && report.workloads.allSatisfy { $0.share == 1 })
-        #expect(report.workloads.map(\.workload).sorted() == ["shop/ingress", "shop/tool"])
+        #expect(await missed(on: cluster) == ["shop/ingress": 1, "shop/tool": 1])
     }
 
     @Test(arguments: ["db", "follower"])
     func `a waived budget stops no night, nor does one of the pod that leads alone`(others: String) async {
-        let waiver = Waiver(
-            rule: .impossibleBudget,
-            subject: "shop/all",
-            reason: "agreed",
-            expires: Instant(milliseconds: 1)
-        )
-        var cluster = Shop.cluster(under: .maxUnavailable(.count(0)), apps: ["db"])
-        for var pod in cluster.pods where ["db-1", "db-2"].contains(pod.id.name) {
-            pod.labels = ["app": others]
-            cluster.apply(.pod(pod))
-        }
-        let report = await report(on: cluster, Policy(maxOut: .count(2), waivers: [waiver]))
-        #expect(report.fits == 1 && report.surelyDone == 6, "\(report.reason ?? "")")
+        let end = Instant(milliseconds: 1)
+        let waiver = Waiver(rule: .impossibleBudget, subject: "shop/all", reason: "agreed", expires: end)
+        let cluster = Shop.cluster(under: .maxUnavailable(.count(0)), apps: ["db"])
+        await missed(on: cluster.changing("db-1", "db-2") { $0.labels = ["app": others] }, waivers: [waiver])
     }
 
     @Test(arguments: ["tool-0", "tool-9"])
     func `a pod that is ending stops no night, whether or not the next one is there`(name: String) async throws {
-        var cluster = Self.cluster
-        var pod = try #require(cluster.pods.first { $0.id.name == "tool-0" })
-        pod.id = PodID(namespace: "shop", name: name)
-        pod.uid = name
-        pod.terminating = true
+        var cluster = Shop.cluster()
+        var pod = try #require(cluster.pod(PodID(namespace: "shop", name: "tool-0")))
+        (pod.id.name, pod.uid, pod.terminating) = (name, name, true)
         cluster.apply(.pod(pod))
-        let report = await report(on: cluster)
-        #expect(report.fits == 1 && report.surelyDone == 6, "\(report.reason ?? "")")
+        await missed(on: cluster)
+    }
+
+    @Test func `pods follow the labels of their node to the one that takes its place`() async {
+        var cluster = Shop.cluster().changing("web-0") { $0.nodeSelector = ["pool": "web"] }
+        var old = cluster.nodes[0]
+        old.labels["pool"] = "web"
+        cluster.apply(.node(old))
+        let rehearsal = Shop.rehearsal(of: .replace(node: "node-1", with: "node-6"), on: cluster)
+        let nights = await rehearsal.nights(4)
+        #expect(rehearsal.plan.nodes == ["node-1"] && nights.allSatisfy { $0.end == .done })
+    }
+
+    @Test func `a replacement does not wait for a pod that an operator makes for the old node alone`() async {
+        var cluster = Shop.cluster()
+        let helper = WorkloadID(kind: "Deployment", namespace: "rook-ceph", name: "exporter-1")
+        var pod = Pod(id: PodID(namespace: "rook-ceph", name: "exporter-1"), node: "node-1", workload: helper)
+        (pod.labels, pod.nodeSelector) = (["app": "rook-ceph-exporter"], ["kubernetes.io/hostname": "node-1"])
+        pod.owner = OwnerReference(kind: "ReplicaSet", name: "exporter-1")
+        cluster.apply(.workload(Workload(id: helper, replicas: 1)))
+        cluster.apply(.pod(pod))
+        let rehearsal = Shop.rehearsal(of: .replace(node: "node-1", with: nil), on: cluster)
+        let nights = await rehearsal.nights(2)
+        #expect(rehearsal.plan.nodes == ["node-1"] && nights.allSatisfy { $0.end == .done })
     }
 
     @Test func `a pod whose required spread leaves it no place waits for its node`() async {
-        let nodes = (1...3).map { number in
-            Node(
-                name: "node-\(number)",
-                labels: ["kubernetes.io/hostname": "node-\(number)"],
-                allocatable: Resources(cpu: number == 3 ? 3_700 : 4_000, memory: 8 << 30, pods: 110)
-            )
+        let host = "kubernetes.io/hostname"
+        let nodes = [("node-1", 4_000), ("node-2", 4_000), ("node-3", 3_700 as Int64)].map { name, cpu in
+            Node(name: name, labels: [host: name], allocatable: Resources(cpu: cpu, memory: 8 << 30, pods: 110))
         }
-        var pods = Self.cluster.pods.filter { ["web-0", "web-1", "tool-0"].contains($0.id.name) }
-        for (index, name) in [("web-0", 0), ("web-1", 1), ("tool-0", 2)].map({ ($0.1, $0.0) }) {
-            guard let place = pods.firstIndex(where: { $0.id.name == name }) else { continue }
-            pods[place].node = nodes[index].name
-            pods[place].podAntiAffinity = []
-            pods[place].requests = Resources(cpu: index == 2 ? 3_600 : 300, memory: 1 << 30, pods: 1)
-            let selector = LabelSelector(matchLabels: ["app": "web"])
-            if index < 2 {
-                pods[place].topologySpread = [
-                    TopologySpread(maxSkew: 1, topologyKey: "kubernetes.io/hostname", selector: selector)
-                ]
-            }
-        }
-        let workloads = ["web": 2, "tool": 1].map { name, replicas in
-            Workload(id: WorkloadID(kind: "Deployment", namespace: "shop", name: name), replicas: replicas)
-        }
+        let spread = TopologySpread(maxSkew: 1, topologyKey: host, selector: LabelSelector(matchLabels: ["app": "web"]))
+        let homes = ["web-0": "node-1", "web-1": "node-2", "tool-0": "node-3"]
+        let pods = Shop.cluster().changing { $0.node = homes[$0.id.name] }
+            .changing("web-0", "web-1") { ($0.requests.cpu, $0.topologySpread) = (300, [spread]) }
+            .changing("tool-0") { $0.requests.cpu = 3_600 }.pods.filter { $0.node != nil }
+        let workloads = [Workload(id: Shop.id("web"), replicas: 2), Workload(id: Shop.id("tool"), replicas: 1)]
         let cluster = Cluster(nodes: nodes, pods: pods, workloads: workloads)
-        let plan = Shop.plan(on: cluster, Policy(maxOut: .count(1)))
-        #expect(plan.nodes.count == 3)
-        let rehearsal = Rehearsal(plan, on: cluster, NightConditions(rates: .none), pace: .eager, seed: 1)
+        let rehearsal = Shop.rehearsal(on: cluster, Policy(maxOut: .count(1)))
+        #expect(rehearsal.plan.nodes.count == 3)
         #expect(await rehearsal.nights(5).allSatisfy { $0.end == .done })
     }
 
@@ -194,41 +136,17 @@ struct RehearsalTests {
     @Test func `the same seed gives the same nights, and another one others`() async {
         var rates = FaultRates()
         rates.failingStep = 0.2
-        let first = await rehearsal(rates).nights(8)
-        let second = await rehearsal(rates).nights(8)
+        let first = await Shop.rehearsal(rates: rates).nights(8)
+        let second = await Shop.rehearsal(rates: rates).nights(8)
         #expect(first.map(\.returns) == second.map(\.returns) && first.map(\.end) == second.map(\.end))
-        #expect(rehearsal(rates).night(3).night.returns == first[2].returns)
-        #expect(await rehearsal(rates, seed: 2).nights(8).map(\.returns) != first.map(\.returns))
-    }
-
-    @Test func `an upgrade brings every node to its version`() {
-        let target = Version(major: 1, minor: 36, patch: 2)
-        var cluster = Self.cluster
-        cluster.serverVersion = target
-        let plan = Shop.plan(.upgrade(to: target), on: cluster)
-        #expect(plan.nodes.count == 6)
-        let rehearsal = Rehearsal(plan, on: cluster, NightConditions(rates: .none), pace: .eager, seed: 1)
-        let night = rehearsal.night(1).night
-        #expect(night.end == .done && night.returns.count == 6)
-    }
-
-    @Test func `a small snapshot, which has no UIDs, plays like any other`() async {
-        let cluster = Self.cluster.withPods(
-            Self.cluster.pods.map { pod in
-                var pod = pod
-                pod.uid = ""
-                return pod
-            }
-        )
-        let plan = Shop.plan(on: cluster)
-        let rehearsal = Rehearsal(plan, on: cluster, NightConditions(rates: .none), pace: .eager, seed: 1)
-        #expect(rehearsal.night(1).night.end == .done)
+        #expect(Shop.rehearsal(rates: rates).night(3).night.returns == first[2].returns)
+        #expect(await Shop.rehearsal(rates: rates, seed: 2).nights(8).map(\.returns) != first.map(\.returns))
     }
 
     @Test func `a step that fails stops the night with its reason`() async {
         var rates = FaultRates.none
         rates.failingStep = 1
-        let rehearsal = rehearsal(rates)
+        let rehearsal = Shop.rehearsal(rates: rates)
         let report = RehearsalReport(rehearsal, await rehearsal.nights(4), window: nil)
         #expect(report.fits == 0 && report.halted == 1)
         #expect(report.reason?.contains("exit status 1") == true, "\(report.reason ?? "")")
@@ -237,15 +155,15 @@ struct RehearsalTests {
     @Test func `a server that is away for a minute, and a slow image, cost time and nothing else`() async {
         var rates = FaultRates.none
         (rates.silentServer, rates.slowPod) = (1, 0.3)
-        let nights = await rehearsal(rates).nights(6)
+        let nights = await Shop.rehearsal(rates: rates).nights(6)
         #expect(nights.allSatisfy { $0.end == .done })
     }
 
-    @Test func `a killed run goes on where it was, a rules of an hour later`() async {
+    @Test func `a killed run goes on where it was, a quarter of an hour later`() async {
         var rates = FaultRates.none
         rates.killedRun = 1
-        let killed = rehearsal(rates)
-        let calm = await rehearsal().nights(6)
+        let killed = Shop.rehearsal(rates: rates)
+        let calm = await Shop.rehearsal().nights(6)
         for (usual, night) in zip(calm, await killed.nights(6)) {
             #expect(night.end == .done && night.returns.count == 6)
             #expect(night.length ?? 0 >= usual.length ?? 0)
@@ -260,18 +178,15 @@ struct RehearsalTests {
     }
 
     @Test func `a bad update stops the run after the first nodes`() async {
-        let cost = await rehearsal().badUpdate(nights: 4)
+        let cost = await Shop.rehearsal().badUpdate(nights: 4)
         // Two may be out at once.
         #expect(cost.unnoticed == 0 && (1...2).contains(cost.worst))
-        var policy = Shop.plan(on: Self.cluster).policy
-        policy.canary = Canary(nodes: 1, soak: .zero)
-        let plan = Shop.plan(on: Self.cluster, policy)
-        let careful = Rehearsal(plan, on: Self.cluster, NightConditions(), pace: .eager, seed: 1)
-        #expect(await careful.badUpdate(nights: 4).worst == 1)
+        let careful = Policy(maxOut: .count(2), canary: Canary(nodes: 1, soak: .zero))
+        #expect(await Shop.rehearsal(careful, rates: FaultRates()).badUpdate(nights: 4).worst == 1)
     }
 
     @Test func `a window that is too short has room for the first waves`() async throws {
-        let rehearsal = rehearsal()
+        let rehearsal = Shop.rehearsal()
         let nights = await rehearsal.nights(20)
         let half = try #require(nights.compactMap(\.length).max()) / 2
         #expect(Rehearsal.isShort(half, for: nights) && !Rehearsal.isShort(half * 2, for: nights))
@@ -282,30 +197,37 @@ struct RehearsalTests {
     }
 
     @Test func `nodes fail at any stage, and several pods of a workload outlive it`() async {
-        let sweep = await rehearsal().deaths(most: Thoroughness.cases(9, of: 36))
+        let sweep = await Shop.rehearsal().deaths(most: Thoroughness.cases(9, of: 36))
         // Six nodes at six stages.
         #expect(sweep.possible == 36 && sweep.cases == Thoroughness.cases(9, of: 36))
         #expect(sweep.harms.isEmpty, "\(sweep.harms)")
     }
 
     @Test func `more room, or more nodes out, is tried on the same nights`() async {
-        let remedies = await rehearsal().remedies(nights: 3)
+        let remedies = await Shop.rehearsal().remedies(nights: 3)
         #expect(remedies.map(\.change) == ["one more node like node-6", "--max-out 3"])
         #expect(remedies.allSatisfy { $0.nights.allSatisfy { $0.end == .done } })
     }
 
-    @Test func `a rehearsal of default length finds that a deleted node would keep the nodes before it waiting`() async
-    {
-        let target = Version(major: 1, minor: 36, patch: 2)
-        var cluster = Self.cluster
+    private func upgrade(out: Int, rates: FaultRates, judge: @escaping SharedProofs.Opinion = { $0 }) -> Rehearsal {
+        let (target, policy) = (Version(major: 1, minor: 36, patch: 2), Policy(maxOut: .count(out)))
+        var cluster = Shop.cluster()
         cluster.serverVersion = target
-        let plan = Shop.plan(.upgrade(to: target), on: cluster, Policy(maxOut: .count(1)))
-        func nights(judgedBy judge: @escaping SharedProofs.Opinion = { $0 }) async -> [Night] {
-            await Rehearsal(plan, on: cluster, NightConditions(), pace: .eager, seed: 1, judgedBy: judge).nights(200)
-        }
+        return Shop.rehearsal(of: .upgrade(to: target), on: cluster, policy, rates: rates, judgedBy: judge)
+    }
+
+    @Test func `an upgrade brings every node to its version`() {
+        let rehearsal = upgrade(out: 2, rates: .none)
+        let night = rehearsal.night(1).night
+        #expect(rehearsal.plan.nodes.count == 6 && night.end == .done && night.returns.count == 6)
+    }
+
+    @Test func `a rehearsal of default length finds that a deleted node would keep others waiting`() async {
+        let forgetful = await upgrade(out: 1, rates: FaultRates()) { ForgetfulJudge(judge: $0) }.nights(200)
+        let sound = await upgrade(out: 1, rates: FaultRates()).nights(200)
         // As long as a wave without a proof waits before others go first, or the run halts.
         let patience = Deadlines().recover / .seconds(1)
-        let kept = zip(await nights { ForgetfulJudge(judge: $0) }, await nights()).filter { forgetful, sound in
+        let kept = zip(forgetful, sound).filter { forgetful, sound in
             guard let usual = sound.length else { return false }
             return forgetful.length.map { $0 > usual + patience } ?? true
         }
