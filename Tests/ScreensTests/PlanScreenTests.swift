@@ -10,30 +10,16 @@ import Testing
 
 /// The screen of `evenkeel plan`, laid out for terminals of several widths.
 struct PlanScreenTests {
-    struct Shot: Sendable, CustomTestStringConvertible {
-        var name: String
-        var width: Int
-        var isVerbose = false
-
-        var golden: String { "screen-plan-\(name)-\(isVerbose ? "verbose-" : "")\(width).txt" }
-        var testDescription: String { golden }
-    }
-
-    static let shots =
-        ["small", "fleet", "blocked"].flatMap { name in [80, 100, 200].map { Shot(name: name, width: $0) } }
-        + [Shot(name: "blocked", width: 100, isVerbose: true)]
-
     private static let plans = ["small": plan(.small()), "fleet": plan(.fleet()), "blocked": plan(.blocked())]
 
-    private static func plan(_ cluster: Cluster, waivers: [Waiver] = []) -> Plan {
-        let planner = CampaignPlanner(
+    private static func plan(_ cluster: Cluster, waivers: [Waiver] = [], _ goal: Campaign.Purpose = .service) -> Plan {
+        CampaignPlanner(
             cluster: cluster,
             policy: Policy(waivers: waivers),
-            campaign: Campaign(purpose: .service),
-            playbook: AttachedPlaybook(file: "reboot.yaml", text: ""),
+            campaign: Campaign(purpose: goal),
+            playbook: goal == .service ? AttachedPlaybook(file: "reboot.yaml", text: "") : nil,
             createdAt: Instant(milliseconds: 1_782_896_400_000)
-        )
-        return planner.plan()
+        ).plan()
     }
 
     private static func text(_ plan: Plan, _ style: ScreenStyle = ScreenStyle()) -> String {
@@ -41,15 +27,23 @@ struct PlanScreenTests {
         return PlanScreen(plan: plan, notes: PlanNotes(), next: next, style: style).text
     }
 
-    @Test(arguments: shots)
-    func `the screen of a plan fits the terminal`(shot: Shot) throws {
-        let plan = try #require(Self.plans[shot.name])
-        let text = Self.text(plan, ScreenStyle(width: shot.width, isVerbose: shot.isVerbose))
+    /// - Returns: the number of lines.
+    private func expectFit(_ name: String, _ style: ScreenStyle) throws -> Int {
+        let text = Self.text(try #require(Self.plans[name]), style)
         let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
         // A command is never broken, so that it can be copied.
-        #expect(lines.filter { $0.count > shot.width && !$0.contains("kubectl ") }.isEmpty)
-        if !shot.isVerbose { #expect(lines.count <= 60, "two screens at most") }
-        try Golden.expect(text + "\n", is: shot.golden)
+        #expect(lines.filter { $0.count > style.width && !$0.contains("kubectl ") }.isEmpty)
+        try Golden.expect(text + "\n", is: "screen-plan-\(name)-\(style.isVerbose ? "verbose-" : "")\(style.width).txt")
+        return lines.count
+    }
+
+    @Test(arguments: ["small", "fleet", "blocked"], [80, 100, 200])
+    func `the screen of a plan fits the terminal, on two screens at most`(name: String, width: Int) throws {
+        #expect(try expectFit(name, ScreenStyle(width: width)) <= 60)
+    }
+
+    @Test func `a verbose one fits its width`() throws {
+        _ = try expectFit("blocked", ScreenStyle(width: 100, isVerbose: true))
     }
 
     @Test func `every pod of a shared cause is named with its node`() {
@@ -67,37 +61,21 @@ struct PlanScreenTests {
     }
 
     @Test(arguments: [("w-1", 1), ("w-2", 2), ("w-3", 1)])
-    func `a pod that moves twice is named with the wave in which it leaves the node of the finding`(
-        node: String,
-        number: Int
-    ) {
+    func `a pod that moves twice is named with the wave of the finding's node`(node: String, number: Int) {
         let pod = PodID(namespace: "shop", name: "dns")
         let waves = [("w-1", "w-2"), ("w-2", "w-2")].enumerated().map { index, way in
             Wave(number: index + 1, rounds: 1, nodes: [way.0], moves: [Move(pod: pod, from: way.0, to: way.1)])
         }
-        let finding = Finding(
-            rule: .noRoom,
-            severity: .warning,
-            node: node,
-            pod: pod,
-            message: "no room",
-            fix: "a node"
-        )
+        let finding = Finding(rule: .noRoom, severity: .warning, node: node, pod: pod, message: "no room", fix: "more")
         let lines = EffectList([finding], in: waves, isVerbose: false).paragraphs(ScreenStyle()).flatMap(\.self)
         #expect(lines.first == "no room (wave \(number)) [no-room]")
     }
 
     @Test func `a headline counts all pods, also those that no line names`() {
         let findings = [1, 2].map { count in
-            Finding(
-                rule: .toleratesCordon,
-                severity: .note,
-                node: "w-\(count)",
-                pod: PodID(namespace: "shop", name: "agent-\(count)"),
-                pods: count,
-                message: "\(count) may come back",
-                fix: "nothing"
-            )
+            var finding = Finding(rule: .toleratesCordon, severity: .note, pods: count, message: "some", fix: "none")
+            (finding.node, finding.pod) = ("w-\(count)", PodID(namespace: "shop", name: "agent-\(count)"))
+            return finding
         }
         let lines = EffectList(findings, isVerbose: true).paragraphs(ScreenStyle(isVerbose: true)).flatMap(\.self)
         #expect(lines.first == "3 pods may come back to the nodes that they left [tolerates-cordon]")
@@ -166,54 +144,31 @@ struct PlanScreenTests {
         }
     }
 
-    @Test func `a waiver's day is repeated as it was typed`() throws {
-        let waivers = try ["anna", "ben"].map { try Waiver(text: "bare-pod shop/debug-\($0) until 2027-03-01: old") }
-        let text = Self.text(Self.plan(.bare(), waivers: waivers))
-        #expect(text.contains("bare-pod shop/debug-ben until 2027-03-01: old"), "\(text)")
-        #expect(!text.contains("2027-03-02"))
-    }
-
-    @Test func `only waivers that count are said to be accepted`() throws {
-        let waivers = try ["debug-ben", "gone"].map { try Waiver(text: "bare-pod shop/\($0) until 2027-03-01: old") }
-        let text = Self.text(Self.plan(.bare(), waivers: waivers))
-        #expect(text.contains("bare-pod shop/debug-ben until 2027-03-01"), "\(text)")
-        #expect(!text.contains("shop/gone"), "\(text)")
+    @Test func `only waivers that count are said to be accepted, each with its day as it was typed`() throws {
+        for names in [["debug-anna", "debug-ben"], ["debug-ben", "gone"]] {
+            let waivers = try names.map { try Waiver(text: "bare-pod shop/\($0) until 2027-03-01: old") }
+            let text = Self.text(Self.plan(.bare(), waivers: waivers))
+            #expect(text.contains("bare-pod shop/debug-ben until 2027-03-01: old"), "\(text)")
+            #expect(!text.contains("2027-03-02") && !text.contains("shop/gone"), "\(text)")
+        }
     }
 
     @Test(arguments: [
         ("Service", "No service loses more than it may."), ("Deployment", "No PodDisruptionBudget is broken."),
     ])
     func `the promise has the words of the orchestrator`(kind: String, promise: String) {
-        let web = WorkloadID(kind: kind, namespace: "shop", name: "web")
         let nodes = ["w-1", "w-2", "w-3"]
-        let cluster = Cluster(
-            nodes: nodes.map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) },
-            pods: nodes.map { node in
-                let owner = OwnerReference(kind: kind == "Service" ? kind : "ReplicaSet", name: "web")
-                return Pod(id: PodID(namespace: "shop", name: "web-\(node)"), node: node, owner: owner, workload: web)
-            },
-            workloads: [Workload(id: web, replicas: 3)]
-        )
+        let cluster = Cluster(nodes).with(kind, "web", on: nodes) { if kind == "Service" { $0.owner?.kind = kind } }
         #expect(Self.text(Self.plan(cluster)).contains(promise))
-    }
-
-    private static func replacement(isReady: Bool) -> Plan {
-        var cluster = Cluster.small()
-        var node = cluster.nodes[0]
-        node.ready = isReady
-        cluster.apply(.node(node))
-        let planner = CampaignPlanner(
-            cluster: cluster,
-            policy: Policy(),
-            campaign: Campaign(purpose: .replace(node: "worker-1", with: nil)),
-            createdAt: Instant(milliseconds: 1_782_896_400_000)
-        )
-        return planner.plan()
     }
 
     @Test(arguments: [(true, ""), (false, " --powered-off worker-1")])
     func `the command that starts a replacement confirms that a silent machine is off`(isReady: Bool, end: String) {
-        let text = Self.text(Self.replacement(isReady: isReady))
+        var cluster = Cluster.small()
+        var node = cluster.nodes[0]
+        node.ready = isReady
+        cluster.apply(.node(node))
+        let text = Self.text(Self.plan(cluster, .replace(node: "worker-1", with: nil)))
         #expect(text.contains("evenkeel run plan.json --config 'site of Kim.yaml'\(end)\n"), "\(text)")
     }
 
@@ -223,21 +178,15 @@ struct PlanScreenTests {
         #expect(Self.text(anonymous).contains("evenkeel verify plan.json --names"))
         var half = Self.plan(.small())
         half.campaign.nodeNames = ["worker-1", "cp-1"]
-        half.campaign.step = UpgradeStep(
-            .trial,
-            from: Version(major: 1, minor: 35, patch: 1),
-            to: Version(major: 1, minor: 36, patch: 2)
-        )
+        let (old, new) = (Version(major: 1, minor: 35, patch: 1), Version(major: 1, minor: 36, patch: 2))
+        half.campaign.step = UpgradeStep(.trial, from: old, to: new)
         #expect(Self.text(half).contains("cp-1 is left out"))
         for plan in [anonymous, half] { #expect(!Self.text(plan).contains("evenkeel run plan.json")) }
     }
 
-    @Test func `every rule has words for several findings`() {
-        for rule in Finding.Rule.allCases { #expect(FindingHeadline.all[rule] != nil, "\(rule)") }
-    }
-
     @Test(arguments: Finding.Rule.allCases)
-    func `the words for several findings speak of several things`(rule: Finding.Rule) {
+    func `every rule has words for several findings, which speak of several things`(rule: Finding.Rule) {
+        #expect(FindingHeadline.all[rule] != nil)
         for severity in [Finding.Severity.obstacle, .warning] {
             let words = FindingHeadline.of(rule, severity).text(2).description.split { !$0.isLetter }
             #expect(!words.contains { ["it", "its"].contains($0) }, "\(words)")
@@ -251,47 +200,55 @@ extension String {
 }
 
 extension Cluster {
-    private static func machine(_ name: String) -> Node {
-        Node(
-            name: name,
-            labels: ["kubernetes.io/hostname": name],
-            allocatable: Resources(cpu: 8000, memory: 1 << 34, ephemeralStorage: 1 << 34, pods: 40)
-        )
+    /// Empty machines.
+    fileprivate init(_ names: [String], cpu: Int64 = 8000, cordoned: [String] = []) {
+        let room = Resources(cpu: cpu, memory: 1 << 34, ephemeralStorage: 1 << 34, pods: 40)
+        var nodes = names.map { Node(name: $0, labels: ["kubernetes.io/hostname": $0], allocatable: room) }
+        for index in nodes.indices { nodes[index].unschedulable = cordoned.contains(names[index]) }
+        self.init(nodes: nodes)
     }
 
-    private static func replicas(_ workload: WorkloadID, on nodes: [String], hasEmptyDir: Bool = false) -> [Pod] {
-        zip(1..., nodes).map { number, node in
-            Pod(
-                id: PodID(namespace: workload.namespace, name: "\(workload.name)-\(number)"),
-                labels: ["app": workload.name],
-                node: node,
-                requests: Resources(cpu: 100, pods: 1),
-                owner: OwnerReference(kind: "ReplicaSet", name: workload.name),
-                workload: workload,
-                hasEmptyDir: hasEmptyDir
-            )
+    /// One more workload, with a pod on each of these nodes and perhaps a budget.
+    fileprivate func with(
+        _ kind: String,
+        _ name: String,
+        in namespace: String = "shop",
+        on homes: some Collection<String>,
+        budget rule: DisruptionBudget.Rule? = nil,
+        _ change: (inout Pod) -> Void = { _ in }
+    ) -> Cluster {
+        var cluster = self
+        let id = WorkloadID(kind: kind, namespace: namespace, name: name)
+        cluster.apply(.workload(Workload(id: id, replicas: homes.count)))
+        for (number, node) in zip(1..., homes) {
+            var pod = Pod(id: PodID(namespace: namespace, name: "\(name)-\(number)"), labels: ["app": name], node: node)
+            (pod.requests.cpu, pod.owner, pod.workload) = (100, OwnerReference(kind: "ReplicaSet", name: name), id)
+            change(&pod)
+            cluster.apply(.pod(pod))
         }
+        let (budget, selector) = (BudgetID(namespace: namespace, name: name), LabelSelector(matchLabels: ["app": name]))
+        if let rule { cluster.apply(.budget(DisruptionBudget(id: budget, selector: selector, rule: rule))) }
+        return cluster
     }
 
-    private static func limit(_ workload: WorkloadID, _ rule: DisruptionBudget.Rule) -> DisruptionBudget {
-        DisruptionBudget(
-            id: BudgetID(namespace: workload.namespace, name: workload.name),
-            selector: LabelSelector(matchLabels: ["app": workload.name]),
-            rule: rule
-        )
+    /// Pods without a controller, by their node.
+    private func with(debuggers: [String: String]) -> Cluster {
+        withPods(pods + debuggers.map { Pod(id: PodID(namespace: "shop", name: "debug-\($1)"), node: $0) })
     }
+
+    private static func pin(_ pod: inout Pod) { pod.nodeSelector = ["kubernetes.io/hostname": pod.node ?? ""] }
+    private static let thirty = (1...30).map { "worker-\($0)" }
 
     /// Workloads of one, two and three replicas, spread over nodes in turn.
-    private static func busy(_ names: [String], workloads count: Int) -> Cluster {
-        var (pods, workloads, budgets): ([Pod], [Workload], [DisruptionBudget]) = ([], [], [])
-        for number in 0..<count {
-            let id = WorkloadID(kind: "Deployment", namespace: "team-\(number % 7 + 1)", name: "app-\(1000 + number)")
-            let places = (0...(number % 3)).map { names[(number * 5 + $0 * 11) % names.count] }
-            pods += replicas(id, on: places, hasEmptyDir: number % 4 == 1)
-            workloads.append(Workload(id: id, replicas: places.count))
-            if places.count > 1 { budgets.append(limit(id, .maxUnavailable(.count(1)))) }
+    private static func busy(_ names: [String], workloads count: Int, cordoned: [String] = []) -> Cluster {
+        (0..<count).reduce(Cluster(names, cordoned: cordoned)) { cluster, number in
+            let homes = (0...(number % 3)).map { names[(number * 5 + $0 * 11) % names.count] }
+            let rule: DisruptionBudget.Rule? = homes.count > 1 ? .maxUnavailable(.count(1)) : nil
+            let (name, team) = ("app-\(1000 + number)", "team-\(number % 7 + 1)")
+            return cluster.with("Deployment", name, in: team, on: homes, budget: rule) {
+                $0.hasEmptyDir = number % 4 == 1
+            }
         }
-        return Cluster(nodes: names.map(machine), pods: pods, workloads: workloads, budgets: budgets)
     }
 
     fileprivate static func small() -> Cluster { busy((1...6).map { "worker-\($0)" }, workloads: 4) }
@@ -300,106 +257,44 @@ extension Cluster {
 
     /// Budgets that never allow an eviction, pods without a controller, and cordons of other people.
     fileprivate static func blocked() -> Cluster {
-        let names = (1...30).map { "worker-\($0)" }
-        let base = busy(names, workloads: 40)
-        let proxy = WorkloadID(kind: "Deployment", namespace: "shop", name: "imageproxy")
-        let tokens = WorkloadID(kind: "StatefulSet", namespace: "payments", name: "tokenizer")
-        let debug = ["anna", "ben", "kim"].enumerated().map { index, name in
-            Pod(
-                id: PodID(namespace: "shop", name: "debug-\(name)"),
-                node: names[index + 20],
-                requests: Resources(pods: 1)
-            )
-        }
-        var nodes = base.nodes
-        for index in nodes.indices where ["worker-29", "worker-30"].contains(nodes[index].name) {
-            nodes[index].unschedulable = true
-        }
-        return Cluster(
-            nodes: nodes,
-            pods: base.pods + replicas(proxy, on: Array(names[2..<12])) + replicas(tokens, on: Array(names[8..<16]))
-                + debug,
-            workloads: Array(base.workloads.values) + [
-                Workload(id: proxy, replicas: 10), Workload(id: tokens, replicas: 8),
-            ],
-            budgets: base.budgets + [
-                limit(proxy, .minAvailable(.percent(100))), limit(tokens, .maxUnavailable(.count(0))),
-            ]
-        )
+        busy(thirty, workloads: 40, cordoned: ["worker-29", "worker-30"])
+            .with("Deployment", "imageproxy", on: thirty[2..<12], budget: .minAvailable(.percent(100)))
+            .with("StatefulSet", "tokenizer", in: "payments", on: thirty[8..<16], budget: .maxUnavailable(.count(0)))
+            .with(debuggers: ["worker-21": "anna", "worker-22": "ben", "worker-23": "kim"])
     }
 
     /// Two workloads without a budget, of which one pod each is not ready; they may need a majority.
     fileprivate static func unready() -> Cluster {
-        let names = (1...30).map { "worker-\($0)" }
-        let ids = ["web", "api"].map { WorkloadID(kind: "StatefulSet", namespace: "shop", name: $0) }
-        var pods = replicas(ids[0], on: names) + replicas(ids[1], on: Array(names[9..<29]))
-        for index in [4, 40] { pods[index].ready = false }
-        let workloads = zip(ids, [30, 20]).map { Workload(id: $0, replicas: $1) }
-        return Cluster(nodes: names.map(machine), pods: pods, workloads: workloads)
+        Cluster(thirty).with("StatefulSet", "web", on: thirty) { $0.ready = $0.id.name != "web-5" }
+            .with("StatefulSet", "api", on: thirty[9..<29]) { $0.ready = $0.id.name != "api-11" }
     }
 
     /// Five machines of 16 cores, each with a pod that takes more than half of it.
     fileprivate static func crowded() -> Cluster {
-        var cluster: (nodes: [Node], pods: [Pod], workloads: [Workload]) = ([], [], [])
-        for (number, name) in ["a", "b", "c", "d", "e"].enumerated() {
-            var node = machine("w-\(number + 1)")
-            node.allocatable.cpu = 16_000
-            let id = WorkloadID(kind: "Deployment", namespace: "shop", name: name)
-            var pod = replicas(id, on: [node.name])[0]
-            pod.requests.cpu = 9_000 + 1_000 * Int64(number)
-            cluster.nodes.append(node)
-            cluster.pods.append(pod)
-            cluster.workloads.append(Workload(id: id, replicas: 1))
+        zip(1..., ["a", "b", "c", "d", "e"]).reduce(Cluster((1...5).map { "w-\($0)" }, cpu: 16_000)) { cluster, app in
+            cluster.with("Deployment", app.1, on: ["w-\(app.0)"]) { $0.requests.cpu = 8_000 + 1_000 * Int64(app.0) }
         }
-        return Cluster(nodes: cluster.nodes, pods: cluster.pods, workloads: cluster.workloads)
     }
 
     /// Two pods that may run on one machine only, of which their budget lets one be away.
     fileprivate static func pinned() -> Cluster {
-        let id = WorkloadID(kind: "StatefulSet", namespace: "shop", name: "es")
-        var pods = replicas(id, on: ["w-1", "w-1"])
-        for index in pods.indices { pods[index].nodeSelector = ["kubernetes.io/hostname": "w-1"] }
-        return Cluster(
-            nodes: ["w-1", "w-2"].map(machine),
-            pods: pods,
-            workloads: [Workload(id: id, replicas: 2)],
-            budgets: [limit(id, .maxUnavailable(.count(1)))]
-        )
+        Cluster(["w-1", "w-2"]).with("StatefulSet", "es", on: ["w-1", "w-1"], budget: .maxUnavailable(.count(1)), pin)
     }
 
     /// Pods that may run on their own machine only: workloads of one pod each, and members of a larger one.
     fileprivate static func anchored(_ names: [String], members: Int) -> Cluster {
         let machines = (1...max(names.count, members)).map { "w-\($0)" }
-        let single = names.map { WorkloadID(kind: "StatefulSet", namespace: "shop", name: $0) }
-        let search = WorkloadID(kind: "StatefulSet", namespace: "shop", name: "es")
-        var pods =
-            zip(single, machines).flatMap { replicas($0, on: [$1]) }
-            + replicas(search, on: Array(machines.prefix(members)))
-        for index in pods.indices { pods[index].nodeSelector = ["kubernetes.io/hostname": pods[index].node ?? ""] }
-        return Cluster(
-            nodes: machines.map(machine),
-            pods: pods,
-            workloads: single.map { Workload(id: $0, replicas: 1) } + [Workload(id: search, replicas: members)]
-        )
+        let search = Cluster(machines).with("StatefulSet", "es", on: machines.prefix(members), pin)
+        return zip(names, machines).reduce(search) { $0.with("StatefulSet", $1.0, on: [$1.1], pin) }
     }
 
     /// Three members of a database that Karpenter may not evict.
     fileprivate static func vetoed() -> Cluster {
-        let id = WorkloadID(kind: "StatefulSet", namespace: "shop", name: "mongodb")
         let names = ["w-1", "w-2", "w-3"]
-        var pods = replicas(id, on: names)
-        for index in pods.indices { pods[index].veto = .doNotDisrupt }
-        return Cluster(nodes: names.map(machine), pods: pods, workloads: [Workload(id: id, replicas: 3)])
+        return Cluster(names).with("StatefulSet", "mongodb", on: names) { $0.veto = .doNotDisrupt }
     }
 
     fileprivate static func bare() -> Cluster {
-        let pods = ["anna", "ben"].enumerated().map { index, name in
-            Pod(
-                id: PodID(namespace: "shop", name: "debug-\(name)"),
-                node: "w-\(index + 1)",
-                requests: Resources(pods: 1)
-            )
-        }
-        return Cluster(nodes: ["w-1", "w-2", "w-3"].map(machine), pods: pods)
+        Cluster(["w-1", "w-2", "w-3"]).with(debuggers: ["w-1": "anna", "w-2": "ben"])
     }
 }

@@ -14,23 +14,12 @@ import Testing
 struct ProgressTests {
     private static let start = Instant(milliseconds: 1_782_896_400_000)
 
-    private static func node(
-        _ name: String,
-        _ phase: NodePhase,
-        left: Int? = nil,
-        after seconds: Int? = 0,
-        step: String? = nil,
-        wait: Wait? = nil
-    ) -> NodeStanding {
-        NodeStanding(
-            node: name,
-            phase: phase,
-            step: step,
-            isCordoned: phase != .waiting,
-            podsLeft: left,
-            since: seconds.map { start + .seconds($0) },
-            wait: wait
-        )
+    private static func node(_ name: String, _ phase: NodePhase, left: Int?, after seconds: Int?) -> NodeStanding {
+        let since = seconds.map { start + .seconds($0) }
+        var node = NodeStanding(node: name, phase: phase, isCordoned: phase != .waiting, podsLeft: left, since: since)
+        if phase == .servicing { node.step = "install kubelet and kubectl" }
+        if phase == .draining { node.wait = refusal }
+        return node
     }
 
     private static let refusal = Wait(
@@ -48,11 +37,11 @@ struct ProgressTests {
             total: 30,
             nodes: [
                 node("worker-1", .returned, left: 0, after: 170),
-                node("worker-2", .draining, left: 7, after: 140, wait: refusal),
-                node("worker-3", .servicing, left: 0, after: 60, step: "install kubelet and kubectl"),
+                node("worker-2", .draining, left: 7, after: 140),
+                node("worker-3", .servicing, left: 0, after: 60),
                 node("worker-4.rack-7.seoul.example.com", .verifying, left: 2, after: 185),
                 node("worker-5", .waiting, left: 4, after: nil),
-                node("worker-6", .failed, after: 120),
+                node("worker-6", .failed, left: nil, after: 120),
                 node("worker-7", .admitted, left: nil, after: 199),
             ]
         ),
@@ -64,40 +53,22 @@ struct ProgressTests {
     /// One that has seen the whole run wait.
     private static var watch: RunWatch {
         var watch = RunWatch()
-        watch.take(
-            .gate(name: "smoke", reason: "", until: start),
-            "gate \u{201C}smoke\u{201D} is closed",
-            at: start + .seconds(120)
-        )
+        let gate = RunWait.gate(name: "smoke", reason: "", until: start)
+        watch.take(gate, "gate “smoke” is closed", at: start + .seconds(120))
         return watch
     }
 
-    struct Shot: Sendable, CustomTestStringConvertible {
-        var golden: String
-        var size: TerminalSize
-
-        var testDescription: String { golden }
-    }
-
-    static let shots = [
-        Shot(golden: "board-200.txt", size: TerminalSize(columns: 200, rows: 30)),
-        Shot(golden: "board-100.txt", size: TerminalSize(columns: 100, rows: 30)),
-        Shot(golden: "board-80.txt", size: TerminalSize(columns: 80, rows: 30)),
-        Shot(golden: "board-narrow.txt", size: TerminalSize(columns: 44, rows: 30)),
-        Shot(golden: "board-short.txt", size: TerminalSize(columns: 80, rows: 7)),
-        Shot(golden: "board-tiny.txt", size: TerminalSize(columns: 12, rows: 3)),
-    ]
-
-    @Test(arguments: shots)
-    func `the table of a wave fits the terminal`(shot: Shot) throws {
-        let lines = Self.busy.lines(at: Self.start + .seconds(200), in: shot.size)
-        #expect(lines.allSatisfy { $0.count < shot.size.columns })
-        #expect(lines.count < shot.size.rows)
-        try Golden.expect(lines.map { $0 + "\n" }.joined(), is: shot.golden)
+    @Test(arguments: [
+        ("200", 200, 30), ("100", 100, 30), ("80", 80, 30), ("narrow", 44, 30), ("short", 80, 7), ("tiny", 12, 3),
+    ])
+    func `the table of a wave fits the terminal`(name: String, columns: Int, rows: Int) throws {
+        let lines = Self.busy.lines(at: Self.start + .seconds(200), in: TerminalSize(columns: columns, rows: rows))
+        #expect(lines.allSatisfy { $0.count < columns } && lines.count < rows)
+        try Golden.expect(lines.map { $0 + "\n" }.joined(), is: "board-\(name).txt")
     }
 
     @Test func `frames leave the lines as history and the last table only`() {
-        var terminal = TestTerminal(columns: 20)
+        var terminal = TestTerminal()
         var screen = LiveScreen()
         let size = TerminalSize(columns: 20, rows: 10)
         terminal.write(screen.frame(history: ["first"], table: ["head", "a 1"], in: size))
@@ -124,76 +95,49 @@ struct ProgressTests {
     }
 
     @Test func `a wait says why and for how long`() {
-        let lines = RunLines()
-        let unproven = RunWait.unproven(
-            wave: 4,
-            reason: "budget shop/web is spent",
-            until: Self.start + .seconds(900)
-        )
-        #expect(
-            lines.lines(for: .waiting(unproven, at: Self.start)) == [
-                "09:00:00  wave 4: cannot start yet: budget shop/web is spent; waits until 09:15:00 (another 15 min), "
-                    + "then halts safely"
-            ]
-        )
-        let unreadable = RunWait.unreadable(reason: "http://10.0.0.1: connection refused")
-        #expect(
-            lines.lines(for: .waiting(unreadable, at: Self.start)) == [
-                "09:00:00  cannot reach the API: http://10.0.0.1: connection refused; no new node starts until it answers"
-            ]
-        )
+        func lines(_ wait: RunWait) -> [String] { RunLines().lines(for: .waiting(wait, at: Self.start)) }
+        let spent = "09:00:00  wave 4: cannot start yet: budget shop/web is spent; "
+        let unproven = RunWait.unproven(wave: 4, reason: "budget shop/web is spent", until: Self.start + .seconds(900))
+        #expect(lines(unproven) == [spent + "waits until 09:15:00 (another 15 min), then halts safely"])
+        let blind = "09:00:00  cannot reach the API: connection refused; no new node starts until it answers"
+        #expect(lines(.unreadable(reason: "connection refused")) == [blind])
     }
+
+    /// What is written of these events, one each second.
+    private func told(_ events: [Event], _ verbosity: Verbosity, of plan: Plan? = nil) async throws -> [String] {
+        let written = Mutex("")
+        let progress = RunProgress(verbosity, of: plan, terminal: nil, time: SystemTime()) { text in
+            written.withLock { $0 += text }
+        }
+        try await progress.during {
+            for (second, event) in events.enumerated() {
+                progress.tell(.event(event, at: Self.start + .seconds(second)))
+            }
+        }
+        return written.withLock { $0 }.split(separator: "\n").map(String.init)
+    }
+
+    private let pod = PodID(namespace: "shop", name: "cart-1")
 
     @Test(arguments: [(Verbosity.normal, 2), (.verbose, 3), (.quiet, 0)])
     func `a pod that waits is told of again only with another reason`(verbosity: Verbosity, count: Int) async throws {
-        let written = Mutex<[String]>([])
-        let progress = RunProgress(verbosity, terminal: nil, time: SystemTime()) { text in
-            written.withLock { $0.append(text) }
+        let refusals = ["a checkout is going on", "a checkout is going on", "the budget is spent"].map {
+            Event.evictionRefused(node: "n", pod: pod, uid: "1", reason: $0, retryAt: Self.start + .seconds(30))
         }
-        try await progress.during {
-            for reason in ["a checkout is going on", "a checkout is going on", "the budget is spent"] {
-                let pod = PodID(namespace: "shop", name: "cart-1")
-                let refusal = Event.evictionRefused(
-                    node: "n",
-                    pod: pod,
-                    uid: "1",
-                    reason: reason,
-                    retryAt: Self.start + .seconds(30)
-                )
-                progress.tell(.event(refusal, at: Self.start))
-            }
-        }
-        #expect(written.withLock { $0 }.count == count)
+        #expect(try await told(refusals, verbosity).count == count)
     }
 
     @Test func `a node's way is one line, and single pods are told of on request only`() async throws {
-        let plan = Plan(
-            campaign: Campaign(purpose: .service),
-            policy: Policy(),
-            createdAt: Self.start,
-            waves: [],
-            findings: [],
-            bounds: Bounds(waves: 0, rounds: 0, evictions: 0)
-        )
-        let pod = PodID(namespace: "shop", name: "cart-1")
+        let (campaign, policy, now) = (Campaign(purpose: .service), Policy(), Self.start)
+        let none = Bounds(waves: 0, rounds: 0, evictions: 0)
+        let plan = Plan(campaign: campaign, policy: policy, createdAt: now, waves: [], findings: [], bounds: none)
         let events: [Event] = [
             .cordoned(node: "n"), .evictionAdmitted(node: "n", pod: pod, uid: "1"), .drained(node: "n"),
             .verified(node: "n"), .uncordoned(node: "n"),
         ]
-        for (verbosity, count) in [(Verbosity.normal, 2), (.verbose, 5)] {
-            let written = Mutex("")
-            let progress = RunProgress(verbosity, of: plan, terminal: nil, time: SystemTime()) { text in
-                written.withLock { $0 += text }
-            }
-            try await progress.during {
-                for (seconds, event) in events.enumerated() {
-                    progress.tell(.event(event, at: Self.start + .seconds(seconds)))
-                }
-            }
-            let lines = written.withLock { $0 }.split(separator: "\n")
-            #expect(lines.count == count, "\(lines)")
-            if verbosity == .normal { #expect(lines.last == "09:00:04  n: uncordoned, back in service after 4 s") }
-        }
+        let lines = try await told(events, .normal, of: plan)
+        #expect(lines.count == 2 && lines.last == "09:00:04  n: uncordoned, back in service after 4 s")
+        #expect(try await told(events, .verbose, of: plan).count == 5)
     }
 
     @Test func `the time that is left follows what the first nodes took`() {
@@ -214,19 +158,15 @@ struct ProgressTests {
         let report = StepReport(name: "a", outcome: .done, output: "one\ntwo\n")
         let event = RunNews.event(.stepFinished(node: "n", step: 0, report: report), at: Self.start)
         #expect(RunLines().lines(for: event).count == 1)
-        #expect(
-            RunLines(isVerbose: true).lines(for: event).suffix(2) == ["09:00:00  n: a | one", "09:00:00  n: a | two"]
-        )
+        let verbose = RunLines(isVerbose: true).lines(for: event)
+        #expect(verbose.suffix(2) == ["09:00:00  n: a | one", "09:00:00  n: a | two"])
     }
 }
 
 /// As much of a terminal as the frames use: lines, a cursor that goes up, and erasing below it.
 private struct TestTerminal {
-    let columns: Int
     private var rows: [String] = []
     private var row = 0
-
-    init(columns: Int) { self.columns = columns }
 
     var lines: [String] { rows.filter { !$0.isEmpty } }
 

@@ -12,18 +12,6 @@ import Testing
 struct StatusScreenTests {
     private static let start = Instant(milliseconds: 1_782_896_400_000)
 
-    struct Shot: Sendable, CustomTestStringConvertible {
-        var name: String
-        var width: Int
-
-        var golden: String { "screen-status-\(name)-\(width).txt" }
-        var testDescription: String { golden }
-    }
-
-    static let shots = ["running", "halted", "finished"].flatMap { name in
-        [80, 100, 200].map { Shot(name: name, width: $0) }
-    }
-
     private static let plan = Plan(
         campaign: Campaign(purpose: .upgrade(to: Version(major: 1, minor: 36, patch: 2))),
         policy: Policy(),
@@ -47,8 +35,7 @@ struct StatusScreenTests {
         let third: [Event] = [
             .waveAdmitted(wave: 3, healthy: []), .cordoned(node: "worker-3"), .drained(node: "worker-3"),
         ]
-        let reason =
-            "worker-3: step \u{201C}install kubelet\u{201D}: exit status 100: E: Unable to locate package kubelet"
+        let reason = "worker-3: step “install kubelet”: exit status 100: E: Unable to locate package kubelet"
         switch name {
         case "running": events += third
         case "halted":
@@ -70,44 +57,32 @@ struct StatusScreenTests {
         var rollout = Rollout(RolloutOutline(waves: plan.waves, steps: [:]))
         for entry in recorded { rollout.apply(entry.event, at: entry.at) }
         let record = RunRecord(id: "run-1", startedAt: start, startedBy: "kim@ops", cluster: "seoul", plan: "")
-        return RunStory(
-            record: record,
-            plan: plan,
-            events: recorded,
-            rollout: rollout,
-            process: name == "running" ? 4711 : nil
-        )
+        let process = name == "running" ? 4711 : nil
+        return RunStory(record: record, plan: plan, events: recorded, rollout: rollout, process: process)
     }
 
-    private static func screen(_ name: String, _ width: Int, _ commands: RunCommands) -> StatusScreen {
-        StatusScreen(
-            report: StatusReport(story(name), commands),
-            plan: plan,
-            commands: commands,
-            now: start + .seconds(900),
-            style: ScreenStyle(width: width)
-        )
+    private static func screen(_ name: String, _ width: Int = 100, _ commands: RunCommands = .init()) -> [String] {
+        let (report, style) = (StatusReport(story(name), commands), ScreenStyle(width: width))
+        let now = start + .seconds(900)
+        return StatusScreen(report: report, plan: plan, commands: commands, now: now, style: style).lines
     }
 
-    @Test(arguments: shots)
-    func `the screen of a run's status fits the terminal`(shot: Shot) throws {
-        let lines = Self.screen(shot.name, shot.width, RunCommands(place: ["--state-dir", "runs"])).lines
-        #expect(lines.allSatisfy { $0.count <= shot.width || $0.contains("evenkeel ") })
-        #expect(lines.count <= 30)
-        try Golden.expect(lines.joined(separator: "\n") + "\n", is: shot.golden)
+    @Test(arguments: ["running", "halted", "finished"], [80, 100, 200])
+    func `the screen of a run's status fits the terminal`(name: String, width: Int) throws {
+        let lines = Self.screen(name, width, RunCommands(place: ["--state-dir", "runs"]))
+        #expect(lines.allSatisfy { $0.count <= width || $0.contains("evenkeel ") } && lines.count <= 30)
+        try Golden.expect(lines.joined(separator: "\n") + "\n", is: "screen-status-\(name)-\(width).txt")
     }
 
     @Test func `an abort whose process has died is to be finished first of all`() {
-        let lines = Self.screen("half aborted", 100, RunCommands()).lines
+        let lines = Self.screen("half aborted")
         #expect(lines.suffix(2) == ["Finish the abort:   evenkeel abort", "Or resume the run:  evenkeel resume"])
-        let running = Self.screen("halted", 100, RunCommands()).lines
-        #expect(running.contains("Resume it:  evenkeel resume"))
+        #expect(Self.screen("halted").contains("Resume it:  evenkeel resume"))
     }
 
     @Test func `a node that keeps somebody else's cordon is named when the run is done`() {
-        let lines = Self.screen("waived", 100, RunCommands()).lines
-        #expect(lines.contains("worker-1 is done, and was left cordoned: as before, by anna@ops"))
-        #expect(!Self.screen("finished", 100, RunCommands()).lines.contains { $0.contains("left cordoned") })
+        #expect(Self.screen("waived").contains("worker-1 is done, and was left cordoned: as before, by anna@ops"))
+        #expect(!Self.screen("finished").contains { $0.contains("left cordoned") })
     }
 
     @Test func `nodes stand in the wave whose number the plan gave them`() {
