@@ -1,5 +1,4 @@
 import Foundation
-import Synchronization
 import TestSupport
 import Testing
 
@@ -7,12 +6,7 @@ import Testing
 
 struct BoardSiteTests {
     private func get(_ path: String, _ site: BoardSite) async -> String {
-        let answer = await PageRequest.answer(to: "GET \(path) HTTP/1.1\r\nHost: 127.0.0.1:7420\r\n\r\n") {
-            await site.answer(to: $0)
-        }
-        let text = Mutex(answer.head)
-        try? await answer.body { part in text.withLock { $0 += part } }
-        return text.withLock { $0 }
+        await reply(to: "GET \(path) HTTP/1.1\r\nHost: 127.0.0.1:7420\r\n\r\n") { await site.answer(to: $0) }
     }
 
     /// What the events of a page say, each as its name and its data.
@@ -33,13 +27,12 @@ struct BoardSiteTests {
         #expect(!page.contains("http://") && !page.contains("https://"))
         #expect(await get("/s3cret/board.js", site).contains("Content-Type: text/javascript"))
         #expect(await get("/s3cret/status", site).hasSuffix("{\"nodesDone\": 1}"))
-        #expect(await get("/s3cret/other", site).hasPrefix("HTTP/1.1 404 "))
     }
 
-    @Test func `nobody reads it without the secret of its link`() async {
+    @Test func `nobody reads it without the secret of its link, and there is nothing else`() async {
         let site = LiveNight(Night.state(done: 1)).site(time: LeapTime())
         #expect(site.path == "/s3cret/")
-        for path in ["/", "/status", "/other/status", "/s3cret"] {
+        for path in ["/", "/status", "/other/status", "/s3cret", "/s3cret/other"] {
             #expect(await get(path, site).hasPrefix("HTTP/1.1 404 "), "\(path)")
         }
     }
@@ -58,8 +51,7 @@ struct BoardSiteTests {
 
     @Test func `a run that stops tells its pages so before it ends`() async {
         let night = LiveNight(Night.state(done: 1))
-        let time = LeapTime()
-        let site = night.site(time: time)
+        let site = night.site(time: LeapTime())
         night.set(Night.state(done: 1, state: "halted"))
         await site.end()
         let events = await events(site)

@@ -1,4 +1,3 @@
-import Synchronization
 import Testing
 
 @testable import Serving
@@ -6,25 +5,22 @@ import Testing
 
 struct MetricsServerTests {
     @Test func `a scrape gets the page as OpenMetrics`() async {
-        let reply = await Self.reply(to: "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n") { "a 1\n# EOF\n" }
+        let reply = await scrape("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n") { "a 1\n# EOF\n" }
         #expect(reply.hasPrefix("HTTP/1.1 200 OK\r\nContent-Type: application/openmetrics-text; version=1.0.0;"))
         #expect(reply.hasSuffix("Content-Length: 10\r\nConnection: close\r\n\r\na 1\n# EOF\n"))
     }
 
     @Test(arguments: [
         ("GET / HTTP/1.1\r\n\r\n", "404"), ("POST /metrics HTTP/1.1\r\n\r\n", "405"),
-        ("GET /metrics HTTP/1.1\r\n", "400"),
-        ("", "400"), ("\r\n\r\n", "400"),
+        ("GET /metrics HTTP/1.1\r\n", "400"), ("", "400"), ("\r\n\r\n", "400"),
     ]) func `anything else is refused`(request: String, status: String) async {
-        let reply = await Self.reply(to: request) { "a 1\n" }
+        let reply = await scrape(request) { "a 1\n" }
         #expect(reply.hasPrefix("HTTP/1.1 \(status) "))
         #expect(!reply.contains("a 1"))
     }
 
     @Test func `a page that cannot be drawn up says why`() async {
-        let reply = await Self.reply(to: "GET /metrics HTTP/1.1\r\n\r\n") {
-            throw CommandFailure("disk full")
-        }
+        let reply = await scrape("GET /metrics HTTP/1.1\r\n\r\n") { throw CommandFailure("disk full") }
         #expect(reply.hasPrefix("HTTP/1.1 500 "))
         #expect(reply.hasSuffix("disk full\n"))
     }
@@ -43,11 +39,7 @@ struct MetricsServerTests {
         #expect { _ = try MetricsServer(address: text) } throws: { ($0 as? CommandFailure)?.code == .usage }
     }
 
-    /// All that a client reads.
-    private static func reply(to request: String, _ page: @Sendable () async throws -> String) async -> String {
-        let answer = await PageRequest.answer(to: request) { await MetricsServer.answer(to: $0, page) }
-        let text = Mutex(answer.head)
-        try? await answer.body { part in text.withLock { $0 += part } }
-        return text.withLock { $0 }
+    private func scrape(_ request: String, _ page: @Sendable () async throws -> String) async -> String {
+        await reply(to: request) { await MetricsServer.answer(to: $0, page) }
     }
 }

@@ -8,8 +8,7 @@ import Synchronization
 enum Night {
     static let start = Instant(milliseconds: 1_797_700_000_000)
 
-    /// - Parameters:
-    ///   - done: nodes that are back; the next one is in maintenance.
+    /// - Parameter done: nodes that are back; the next one is in maintenance.
     static func state(nodes count: Int = 12, done: Int, run: String = "run-1", state: String = "running") -> BoardState
     {
         BoardState(
@@ -54,6 +53,14 @@ enum Night {
     }
 
     private static func moment(_ index: Int) -> Int64 { start.milliseconds + Int64(index) * 30_000 }
+}
+
+/// All that a client reads in answer to its request.
+func reply(to request: String, by serve: (PageRequest) async -> PageAnswer) async -> String {
+    let answer = await PageRequest.answer(to: request, serve)
+    let text = Mutex(answer.head)
+    try? await answer.body { part in text.withLock { $0 += part } }
+    return text.withLock { $0 }
 }
 
 /// What a run is at, moved on by a test.
