@@ -10,33 +10,36 @@ import Testing
 /// calculation that shares nothing with the first, from what really was so.
 struct LedgerTests {
     private static let blocks = Thoroughness.cases(2, of: 10)
-    private static let count = environment("EVENKEEL_CAMPAIGNS") ?? UInt64(Thoroughness.cases(6, of: 1000))
+    private static let count =
+        VirtualCampaignTests.environment("EVENKEEL_CAMPAIGNS") ?? UInt64(Thoroughness.cases(6, of: 1000))
     private static let objective = NamedObjective(
         name: "shop/*",
         objective: Objective(availability: 0.9995, window: .seconds(1800)),
         matches: { $0.namespace == "shop" }
     )
 
-    @Test(arguments: 0..<UInt64(blocks)) func `every figure equals that of a second calculation`(
-        block: UInt64
-    ) async throws {
+    @Test(arguments: 0..<UInt64(blocks))
+    func `every figure equals that of a second calculation`(block: UInt64) async throws {
         var (down, below, unseen) = (0.0, 0.0, 0.0)
-        for seed in stride(from: block, to: Self.count, by: Self.blocks) {
-            var night = VirtualNight(seed: seed + 1)
+        for seed in stride(from: block + 1, through: Self.count, by: Self.blocks) {
+            var night = VirtualNight(seed: seed)
             night.live()
             let period = night.somePeriod
             let (start, end) = (period.interval.start.milliseconds, period.interval.end.milliseconds)
-            let window: Int64 = 1_800_000
-            let reckoning = Reckoning(night, cutAt: [start, end, end - window])
+            let reckoning = Reckoning(night, from: start, to: end)
             let watch = try await night.watched()
-            try compare(numbers(in: night.report(watch)), reckoning.runFigures, "seed \(seed + 1), run")
+            try compare(night.report(watch), reckoning.runFigures, "seed \(seed), run")
             let ledger = night.ledger(watch)
-            var report = ledger.report(on: period, objectives: [Self.objective])
-            // Drawings: thousands of moments, and no figures.
-            for place in report.workloads.indices { report.workloads[place].readiness = nil }
-            let expected = reckoning.periodFigures(from: start, to: end, objective: window)
-            try compare(numbers(in: report), expected, "seed \(seed + 1), period")
-            try compareParts(of: ledger, on: period, with: reckoning, objective: window, "seed \(seed + 1)")
+            let report = ledger.report(on: period, objectives: [Self.objective])
+            try compare(report.withoutDrawings, reckoning.periodFigures(from: start, to: end), "seed \(seed), period")
+            if let node = reckoning.passages.keys.min() {
+                let part = ledger.report(on: period, about: .node(node))
+                try compare(part, reckoning.figures(ofNode: node, from: start, to: end), "seed \(seed), \(node)")
+            }
+            if let app = reckoning.apps.first {
+                let part = ledger.report(on: period, about: .workloads { $0.name == app }).withoutDrawings
+                try compare(part, reckoning.figures(ofApp: app, from: start, to: end), "seed \(seed), \(app)")
+            }
             down += report.totals.secondsDown
             below += report.totals.secondsBelowBudget
             unseen += report.totals.secondsUnobserved
@@ -45,33 +48,8 @@ struct LedgerTests {
         #expect(down > 0 && below > 0 && unseen > 0)
     }
 
-    /// The reports about one node and about one app.
-    private func compareParts(
-        of ledger: Ledger,
-        on period: ReportPeriod,
-        with reckoning: Reckoning,
-        objective window: Int64,
-        _ what: String
-    ) throws {
-        let (start, end) = (period.interval.start.milliseconds, period.interval.end.milliseconds)
-        if let node = reckoning.passages.keys.min() {
-            let report = ledger.report(on: period, about: .node(node))
-            let expected = reckoning.figures(ofNode: node, from: start, to: end, objective: window)
-            try compare(numbers(in: report), expected, "\(what), \(node)")
-        }
-        if let app = reckoning.apps.first {
-            var report = ledger.report(on: period, about: .workloads { $0.name == app })
-            for place in report.workloads.indices { report.workloads[place].readiness = nil }
-            let expected = reckoning.figures(ofApp: app, from: start, to: end, objective: window)
-            try compare(numbers(in: report), expected, "\(what), \(app)")
-        }
-    }
-
-    private static func environment(_ name: String) -> UInt64? {
-        ProcessInfo.processInfo.environment[name].flatMap { UInt64($0) }
-    }
-
-    private func compare(_ found: [String: Double], _ expected: [String: Double], _ what: String) throws {
+    private func compare(_ report: some Encodable, _ expected: [String: Double], _ what: String) throws {
+        let found = try numbers(in: report)
         let wrong = Set(found.keys).union(expected.keys).sorted().filter { path in
             guard let one = found[path], let other = expected[path] else { return true }
             // Lengths are cut to the millisecond.
@@ -82,6 +60,15 @@ struct LedgerTests {
     }
 
     private func text(_ value: Double?) -> String { value.map { "\($0)" } ?? "nothing" }
+}
+
+extension PeriodReport {
+    /// They have thousands of moments, and no figures.
+    fileprivate var withoutDrawings: PeriodReport {
+        var report = self
+        for place in workloads.indices { report.workloads[place].readiness = nil }
+        return report
+    }
 }
 
 /// The numbers of a report's JSON by their path, in which a thing's name stands for its place.

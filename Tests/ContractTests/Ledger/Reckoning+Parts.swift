@@ -6,15 +6,10 @@ import Rollout
 /// report on everything.
 extension Reckoning {
     /// - Parameter node: one that the run was to serve.
-    func figures(
-        ofNode node: String,
-        from start: Int64,
-        to end: Int64,
-        objective window: Int64
-    ) -> [String: Double] {
+    func figures(ofNode node: String, from start: Int64, to end: Int64) -> [String: Double] {
         var own = self
         own.passages = passages.filter { $0.key == node }
-        var all = own.common(and: "nodes.\(node)", from: start, to: end, objective: window)
+        var all = own.common(and: "nodes.\(node)", from: start, to: end)
         var total = Sums()
         if nodes(from: start, to: end).contains(node) {
             total = presentSums(node: node, from: start, to: end)
@@ -28,28 +23,18 @@ extension Reckoning {
         return all.values
     }
 
-    func figures(
-        ofApp app: String,
-        from start: Int64,
-        to end: Int64,
-        objective window: Int64
-    ) -> [String: Double] {
-        var all = common(and: "workloads.shop/\(app)", from: start, to: end, objective: window)
+    func figures(ofApp app: String, from start: Int64, to end: Int64) -> [String: Double] {
+        var all = common(and: "workloads.shop/\(app)", from: start, to: end)
         let isThere = apps(from: start, to: end).contains(app)
         all["totals"] = (isThere ? presentSums(app: app, from: start, to: end) : Sums()).figures
         countMoves(&all) { _, pod in pod.name.hasPrefix(app + "-") }
         return all.values
     }
 
-    private func common(
-        and path: String,
-        from start: Int64,
-        to end: Int64,
-        objective window: Int64
-    ) -> Figures {
+    private func common(and path: String, from start: Int64, to end: Int64) -> Figures {
         let paths = ["changes", "observation", "period", "runs", "steps", path].map { $0 + "." }
         var all = Figures()
-        all[""] = periodFigures(from: start, to: end, objective: window).filter { figure in
+        all[""] = periodFigures(from: start, to: end).filter { figure in
             paths.contains { figure.key.hasPrefix($0) }
         }
         return all

@@ -49,15 +49,15 @@ extension Reckoning {
         }
     }
 
-    /// Of the report on a period, for which `objective` promises 99.95 % over so many milliseconds.
-    func periodFigures(from start: Int64, to end: Int64, objective window: Int64) -> [String: Double] {
+    /// Of the report on a period, with an objective that promises 99.95 % over `window`.
+    func periodFigures(from start: Int64, to end: Int64) -> [String: Double] {
         var all = Figures()
         let sums = apps(from: start, to: end).map { ($0, presentSums(app: $0, from: start, to: end)) }
         for (app, sums) in sums { add(sums, to: "workloads.shop/\(app)", &all) }
         all["totals"] = Sums.total(sums.map(\.1)).figures
         addNodes(from: start, to: end, &all)
         addObservation(from: start, to: end, &all)
-        addObjective(from: min(start, end - window), to: end, window, &all)
+        addObjective(from: min(start, end - window), to: end, &all)
         if hasRun(from: start, to: end) { addRun(&all) }
         addSteps(from: start, to: end, &all)
         all["period"] = ["seconds": seconds(end - start)]
@@ -112,8 +112,8 @@ extension Reckoning {
         return (total, times.reduce(0) { $0 + $1.to - $1.from })
     }
 
-    /// - Parameter window: what the promise speaks of, up to `end`; it is judged from `start` on.
-    private func addObjective(from start: Int64, to end: Int64, _ window: Int64, _ all: inout Figures) {
+    /// The promise speaks of the `window` up to `end`; it is judged from `start` on.
+    private func addObjective(from start: Int64, to end: Int64, _ all: inout Figures) {
         let path = "objectives.shop/*"
         let members = apps(from: start, to: end)
         let (total, whole) = promised(members, from: start, to: end)

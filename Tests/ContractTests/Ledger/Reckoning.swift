@@ -14,8 +14,11 @@ struct Reckoning {
     /// The run's begin and end.
     let run: (from: Int64, to: Int64)
     let night: VirtualNight
+    /// The milliseconds that the objective speaks of.
+    let window: Int64 = 1_800_000
 
-    init(_ night: VirtualNight, cutAt edges: [Int64]) {
+    /// For a report on the time between these two.
+    init(_ night: VirtualNight, from start: Int64, to end: Int64) {
         let chronicle = night.chronicle
         let events = night.events
         let conclusion = Self.end(of: events)
@@ -30,7 +33,7 @@ struct Reckoning {
         apps = Set(chronicle.looks.flatMap(\.apps.keys)).sorted()
 
         let (runEyes, watcherEyes) = (chronicle.runEyes, chronicle.watcher.eyes)
-        var cuts = Set(edges + [run.from, run.to])
+        var cuts = Set([start, end, end - window, run.from, run.to])
         cuts.formUnion(chronicle.looks.map(\.at.milliseconds))
         for absence in passages.values.flatMap(\.absences) { cuts.formUnion([absence.from, absence.to]) }
         for eye in runEyes + watcherEyes { cuts.formUnion([eye.start.milliseconds, eye.end.milliseconds]) }

@@ -21,16 +21,10 @@ struct VirtualNight {
     private(set) var runStart: Instant
 
     init(seed: UInt64) {
-        campaign = VirtualCampaign(
-            seed: seed,
-            isPlanned: seed.isMultiple(of: 5),
-            pace: seed.isMultiple(of: 3) ? .eager : .wave
-        )
+        campaign = VirtualCampaign(seed: seed, isPlanned: seed % 5 == 0, pace: seed % 3 == 0 ? .eager : .wave)
         campaign.chronicle = Chronicle(seed: seed)
         apps = CampaignScript(seed: seed).apps
-        zones = Dictionary(
-            uniqueKeysWithValues: campaign.cluster.view().nodes.map { ($0.name, $0.zone ?? "") }
-        )
+        zones = Dictionary(uniqueKeysWithValues: campaign.cluster.view().nodes.map { ($0.name, $0.zone ?? "") })
         random = SplitMix(seed: seed ^ 0xA5A5)
         start = campaign.cluster.now
         runStart = start
@@ -73,15 +67,8 @@ struct VirtualNight {
     }
 
     func report(_ watch: WatchRecord) -> Report {
-        Report(
-            run: run,
-            plan: plan,
-            events: events,
-            samples: chronicle.samples,
-            watch: watch,
-            now: end,
-            isAtWork: false
-        )
+        let samples = chronicle.samples
+        return Report(run: run, plan: plan, events: events, samples: samples, watch: watch, now: end, isAtWork: false)
     }
 
     private var run: RunRecord {
@@ -112,6 +99,8 @@ struct VirtualNight {
     func zone(of node: String) -> String { zones[node, default: ""] }
 
     // MARK: Mishaps
+
+    private static let budgets = "/apis/policy/v1/namespaces/shop/poddisruptionbudgets"
 
     private mutating func mishap() {
         let app = apps[random.below(apps.count)]
@@ -157,16 +146,16 @@ struct VirtualNight {
     }
 
     private mutating func scale(_ app: CampaignScript.App, to replicas: Int) {
-        campaign.send("PATCH", path(of: app), ["spec": ["replicas": JSONValue(replicas)]])
+        campaign.cluster.send("PATCH", path(of: app), ["spec": ["replicas": JSONValue(replicas)]])
     }
 
     private mutating func change(_ app: CampaignScript.App, to rule: JSONValue) {
-        campaign.send("PATCH", "/apis/policy/v1/namespaces/shop/poddisruptionbudgets/\(app.name)", ["spec": rule])
+        campaign.cluster.send("PATCH", "\(Self.budgets)/\(app.name)", ["spec": rule])
     }
 
     private mutating func toggle(_ node: String) {
         if has(.node, "", node) {
-            campaign.send("DELETE", "/api/v1/nodes/\(node)", [:])
+            campaign.cluster.send("DELETE", "/api/v1/nodes/\(node)")
         } else {
             campaign.cluster.create(.node(name: node, zone: zones[node]))
         }
@@ -174,7 +163,7 @@ struct VirtualNight {
 
     private mutating func toggle(_ app: CampaignScript.App) {
         if has(kind(of: app), "shop", app.name) {
-            campaign.send("DELETE", path(of: app), [:])
+            campaign.cluster.send("DELETE", path(of: app))
         } else {
             campaign.cluster.create(workload: app)
         }
@@ -183,7 +172,7 @@ struct VirtualNight {
     /// A budget comes only to an app that has pods: it belongs to the workloads whose pods it has selected.
     private mutating func toggleBudget(of app: CampaignScript.App) {
         if has(.budget, "shop", app.name) {
-            campaign.send("DELETE", "/apis/policy/v1/namespaces/shop/poddisruptionbudgets/\(app.name)", [:])
+            campaign.cluster.send("DELETE", "\(Self.budgets)/\(app.name)")
         } else if campaign.cluster.objects(.pod).contains(where: { $0.object.app == app.name }) {
             campaign.cluster.create(budget: app)
         }

@@ -19,10 +19,8 @@ struct BudgetWitness {
     /// A machine fails: for a second nobody can know of its pods.
     mutating func expectLoss(of node: String, in cluster: PracticeCluster) {
         for (key, budget) in cluster.objects(.budget) {
-            let app = budget["spec", "selector", "matchLabels", "app.kubernetes.io/name"]?.string
-            let lost = cluster.objects(.pod).count { pod in
-                pod.key.namespace == key.namespace && pod.object.app == app && pod.object.nodeName == node
-                    && pod.object.isReady
+            let lost = cluster.objects(.pod).count { name, pod in
+                name.namespace == key.namespace && pod.app == budget.selectedApp && pod.nodeName == node && pod.isReady
             }
             let known = before[key].flatMap { cluster.now <= $0.until ? $0.0 : nil }
             let desired = min(known ?? .max, Self.desired(budget, key.namespace, cluster))
@@ -47,10 +45,8 @@ struct BudgetWitness {
         var broken: [String] = []
         let siblings = cluster.objects(.pod).filter { $0.key.namespace == key.namespace && $0.object.app == pod.app }
         let healthy = siblings.count { $0.object.isReady }
-        for (name, budget) in cluster.objects(.budget)
-        where name.namespace == key.namespace
-            && budget["spec", "selector", "matchLabels", "app.kubernetes.io/name"]?.string == pod.app
-        {
+        for (name, budget) in cluster.objects(.budget) {
+            guard name.namespace == key.namespace, budget.selectedApp == pod.app else { continue }
             var desired = Self.desired(budget, key.namespace, cluster)
             if let (earlier, until) = before[name], cluster.now <= until { desired = min(desired, earlier) }
             // The evicted pod is among the healthy ones only as long as it does not terminate.
@@ -63,7 +59,7 @@ struct BudgetWitness {
     }
 
     private static func desired(_ budget: JSONValue, _ namespace: String, _ cluster: PracticeCluster) -> Int {
-        let app = budget["spec", "selector", "matchLabels", "app.kubernetes.io/name"]?.string ?? ""
+        let app = budget.selectedApp ?? ""
         let replicas =
             [ResourceKind.deployment, .statefulSet].lazy
             .compactMap { cluster.object($0, ObjectKey(namespace: namespace, name: app))?["spec", "replicas"]?.integer }

@@ -9,22 +9,6 @@ import Testing
 /// The longest outage and the number of failovers of a night: node after node as `kubectl drain` does it, and with the
 /// planner's order, single pods that start first, and a `switchOver` that takes the replica it is told.
 struct NobodyNoticesTests {
-    private struct Sum: CustomStringConvertible {
-        var longest = Duration.zero
-        var outages = 0
-        var failovers = 0
-
-        mutating func add(_ users: UserWatch) {
-            longest = max(longest, users.longest)
-            outages += users.outages.values.reduce(0) { $0 + $1.count }
-            failovers += users.failovers
-        }
-
-        var description: String {
-            "longest outage \(DurationLabel.text(longest)), \(outages) outages, \(failovers) failovers"
-        }
-    }
-
     /// Some single pods, some workloads with a budget, and some databases.
     private static func cluster(seed: UInt64) -> PracticeCluster {
         var random = SplitMix(seed: seed)
@@ -44,14 +28,14 @@ struct NobodyNoticesTests {
         return cluster
     }
 
-    /// The night as it was, and as it is now.
-    private func nights(on cluster: PracticeCluster) throws -> (before: UserWatch, after: UserWatch, databases: Int) {
+    /// The night as it was, and as it is now: no single pod is missed, and no database changes its primary twice.
+    private func nights(on cluster: PracticeCluster, _ name: Comment) throws -> (before: UserWatch, after: UserWatch) {
         var cluster = cluster
         var operators = UserWatch()
         operators.look(at: &cluster)
         let nodes = cluster.objects(.node).map(\.key.name).sorted()
         let byName = nodes.enumerated().map { Wave(number: $0 + 1, rounds: 1, nodes: [$1], moves: []) }
-        let before = try night(on: cluster, byName, starters: [], switchesOver: false)
+        let before = try night(VirtualCampaign(on: cluster, byName))
         let picture = try Self.read(cluster)
         let plan = CampaignPlanner(
             cluster: picture,
@@ -61,20 +45,17 @@ struct NobodyNoticesTests {
         ).plan()
         #expect(Set(plan.nodes) == Set(nodes), "\(plan.obstacles.map(\.message))")
         let starters = Set(picture.pods.filter(\.startsFirst).compactMap(\.workload))
-        let after = try night(on: cluster, plan.waves, starters: starters, switchesOver: true)
+        let after = try night(VirtualCampaign(on: cluster, plan.waves, starters: starters, switchesOver: true))
         let databases = cluster.objects(.statefulSet).count {
             $0.object["metadata", "annotations", UserWatch.mark] != nil
         }
-        return (before, after, databases)
+        #expect(after.longest == .zero, "\(name): \(after.outages)")
+        #expect(after.failovers <= databases, name)
+        return (before, after)
     }
 
-    private func night(
-        on cluster: PracticeCluster,
-        _ waves: [Wave],
-        starters: Set<WorkloadID>,
-        switchesOver: Bool
-    ) throws -> UserWatch {
-        var campaign = VirtualCampaign(on: cluster, waves, starters: starters, switchesOver: switchesOver)
+    private func night(_ campaign: VirtualCampaign) throws -> UserWatch {
+        var campaign = campaign
         #expect(campaign.drive() == .finished)
         return try #require(campaign.users)
     }
@@ -99,51 +80,27 @@ struct NobodyNoticesTests {
     }
 
     @Test func `no single pod is missed, and each database changes its primary once at most`() throws {
-        var (before, after) = (Sum(), Sum())
-        let count = Thoroughness.cases(10, of: 120)
-        for seed in 1...UInt64(count) {
-            let nights = try nights(on: Self.cluster(seed: seed))
-            before.add(nights.before)
-            after.add(nights.after)
-            #expect(nights.after.longest == .zero, "seed \(seed): \(nights.after.outages)")
-            #expect(nights.after.failovers <= nights.databases, "seed \(seed)")
-        }
-        #expect(before.longest > .zero && before.failovers > after.failovers)
-        print("\(count) random clusters, before: \(before)")
-        print("\(count) random clusters, after: \(after)")
+        let seeds = 1...UInt64(Thoroughness.cases(10, of: 120))
+        let all = try seeds.map { try nights(on: Self.cluster(seed: $0), "seed \($0)") }
+        #expect(all.contains { $0.before.longest > .zero })
+        #expect(all.map(\.before.failovers).reduce(0, +) > all.map(\.after.failovers).reduce(0, +))
     }
 
     @Test func `on the demo's cluster, too`() throws {
         var cluster = PracticeCluster.demo(seed: 1)
         for (name, label) in zip(["postgres", "redis"], UserWatch.labels.keys.sorted()) {
-            let request = PracticeRequest(
-                method: "PATCH",
-                target: "/apis/apps/v1/namespaces/data/statefulsets/\(name)",
-                headers: [("Content-Type", "application/merge-patch+json")],
-                json: ["metadata": ["annotations": [UserWatch.mark: .string(label)]]]
-            )
-            _ = cluster.handle(request, now: cluster.now)
+            let patch: JSONValue = ["metadata": ["annotations": [UserWatch.mark: .string(label)]]]
+            cluster.send("PATCH", "/apis/apps/v1/namespaces/data/statefulsets/\(name)", patch)
         }
-        let nights = try nights(on: cluster)
-        #expect(nights.after.longest == .zero, "\(nights.after.outages)")
-        #expect(nights.after.failovers <= nights.databases)
-        var (before, after) = (Sum(), Sum())
-        before.add(nights.before)
-        after.add(nights.after)
-        print("the demo's cluster, before: \(before)")
-        print("the demo's cluster, after: \(after)")
+        _ = try nights(on: cluster, "the demo")
     }
 }
 
 extension PracticeCluster {
     /// Three replicas on nodes of their own, one of them the primary.
     fileprivate mutating func create(database name: String, label: String) {
-        var database = PracticeObject.statefulSet(
-            "data",
-            name,
-            replicas: 3,
-            pod: PracticePod(spec: PracticePod.apart(app: name))
-        )
+        let pod = PracticePod(spec: PracticePod.apart(app: name))
+        var database = PracticeObject.statefulSet("data", name, replicas: 3, pod: pod)
         database.value["metadata", "annotations", UserWatch.mark] = .string(label)
         create(database)
         create(.budget("data", name, maxUnavailable: 1))

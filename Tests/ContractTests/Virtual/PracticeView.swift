@@ -21,6 +21,23 @@ extension PracticeCluster {
         )
     }
 
+    /// A request as a client makes it, answered at once; a patch is a merge patch.
+    @discardableResult
+    mutating func send(_ method: String, _ target: String, _ json: JSONValue = [:]) -> PracticeResponse {
+        let type = method == "PATCH" ? "application/merge-patch+json" : "application/json"
+        let request = PracticeRequest(method: method, target: target, headers: [("Content-Type", type)], json: json)
+        return handle(request, now: now)
+    }
+
+    /// Five big nodes on a Monday, with these objects at rest on them.
+    static func site(with objects: [PracticeObject]) -> PracticeCluster {
+        var cluster = PracticeCluster(seed: 1, startingAt: Instant(milliseconds: 1_795_392_000_000))
+        for number in 1...5 { cluster.create(.node(name: "n\(number)", zone: "a", cpu: "8", memory: "32Gi")) }
+        for object in objects { cluster.create(object) }
+        cluster.settle()
+        return cluster
+    }
+
     private static func node(_ name: String, _ json: JSONValue) -> Node {
         var node = Node(
             name: name,
@@ -57,7 +74,7 @@ extension PracticeCluster {
     }
 
     private static func budget(_ key: ObjectKey, _ json: JSONValue) -> DisruptionBudget? {
-        guard let app = json["spec", "selector", "matchLabels", "app.kubernetes.io/name"]?.string,
+        guard let app = json.selectedApp,
             let (isMinimum, text) = json.rule, let value = CountOrPercent(text)
         else { return nil }
         let status = json["status"]
@@ -78,6 +95,8 @@ extension PracticeCluster {
 
 extension JSONValue {
     var app: String { self["metadata", "labels", "app.kubernetes.io/name"]?.string ?? "" }
+    /// Of a budget.
+    var selectedApp: String? { self["spec", "selector", "matchLabels", "app.kubernetes.io/name"]?.string }
 
     /// A budget's rule: whether it is a minimum, and its value as `2` or `25%`.
     var rule: (isMinimum: Bool, value: String)? {

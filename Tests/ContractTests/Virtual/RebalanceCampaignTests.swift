@@ -25,14 +25,12 @@ struct RebalanceCampaignTests {
         for seed in 1...UInt64(Thoroughness.cases(5, of: 60)) {
             let cluster = cluster(seed: seed)
             let waves = (1...5).map { Wave(number: $0, rounds: 1, nodes: ["n\($0)"], moves: []) }
-            var campaign = VirtualCampaign(on: cluster, waves, starters: [], switchesOver: false, rebalances: true)
+            var campaign = VirtualCampaign(on: cluster, waves, rebalances: true)
             #expect(campaign.drive() == .finished)
             #expect(campaign.users?.outages.isEmpty == true, "seed \(seed)")
             #expect(campaign.witness.violations.isEmpty, "seed \(seed)")
-            let sum = campaign.events.lazy.compactMap {
-                if case .rebalanced(let sum) = $0.event { sum } else { nil }
-            }.first
-            sums.append(try #require(sum))
+            let all = campaign.events.compactMap { if case .rebalanced(let sum) = $0.event { sum } else { nil } }
+            sums.append(try #require(all.first))
         }
         #expect(sums.allSatisfy { $0.pods > 0 && $0.after.most <= $0.before.most && $0.after.least > $0.before.least })
         print("practice clusters: \(sums.map(\.words).joined(separator: "; "))")

@@ -37,12 +37,7 @@ struct StandingMaintenanceTests {
         func sleep(until deadline: Instant) async throws { state.withLock { $0.cluster.advance(to: deadline) } }
 
         func lastRun() async throws -> LastRun { state.withLock { $0.last } }
-        func resume() async throws {
-            state.withLock { state in
-                state.resumed += 1
-                state.last = .over
-            }
-        }
+        func resume() async throws { state.withLock { ($0.resumed, $0.last) = ($0.resumed + 1, .over) } }
         func tell(_ text: String) async { state.withLock { $0.told.append(text) } }
 
         func plan(_ entry: MaintenanceSettings, but served: [String]) async throws -> PlannedMaintenance {
@@ -62,12 +57,7 @@ struct StandingMaintenanceTests {
 
         func run(_ entry: MaintenanceSettings) async throws {
             state.withLock { state in
-                var campaign = VirtualCampaign(
-                    on: state.cluster,
-                    state.planned,
-                    starters: [],
-                    switchesOver: false
-                )
+                var campaign = VirtualCampaign(on: state.cluster, state.planned)
                 campaign.isBad = state.isBad
                 let end = campaign.drive()
                 state.cluster = campaign.cluster
@@ -81,21 +71,16 @@ struct StandingMaintenanceTests {
 
     private static let saturdays = WindowSchedule([MaintenanceWindow(days: [6], start: 60, end: 300, zone: .utc)])
 
-    private static func cluster() -> PracticeCluster {
-        // A Monday.
-        var cluster = PracticeCluster(seed: 1, startingAt: Instant(milliseconds: 1_795_392_000_000))
-        for number in 1...5 { cluster.create(.node(name: "n\(number)", zone: "a", cpu: "8", memory: "32Gi")) }
-        for app in ["web", "api"] {
-            cluster.create(.deployment("shop", app, replicas: 2))
-            cluster.create(.budget("shop", app, maxUnavailable: 1))
-        }
-        cluster.settle()
-        return cluster
-    }
+    private let patches = MaintenanceSettings(name: "patches", playbook: "patch.yaml")
+    private let site = Site(
+        .site(with: [
+            .deployment("shop", "web", replicas: 2), .budget("shop", "web", maxUnavailable: 1),
+            .deployment("shop", "api", replicas: 2), .budget("shop", "api", maxUnavailable: 1),
+        ])
+    )
 
     @Test func `every node is patched once a week, and a bad patch stops after its canary`() async throws {
-        let site = Site(Self.cluster())
-        var entry = MaintenanceSettings(name: "patches", playbook: "patch.yaml")
+        var entry = patches
         let windows = Self.saturdays
         var maintenance = StandingMaintenance(site, time: site, file: nil)
         let nodes = (1...5).map { "n\($0)" }
@@ -107,20 +92,18 @@ struct StandingMaintenanceTests {
             }
             let opening = try #require(windows.nextOpening(after: site.now))
             // A person pauses it in the first window, and lets it go on later.
-            entry.isPaused = week == 1
-            while site.now < opening + .seconds(1800) {
-                try await site.sleep(until: try await maintenance.look([(entry, windows)]))
-            }
-            entry.isPaused = false
-            while site.now < opening + .seconds(5 * 3600) {
-                try await site.sleep(until: try await maintenance.look([(entry, windows)]))
+            for (isPaused, end) in [(week == 1, 1800), (false, 5 * 3600)] {
+                entry.isPaused = isPaused
+                while site.now < opening + .seconds(end) {
+                    try await site.sleep(until: try await maintenance.look([(entry, windows)]))
+                }
             }
             if week == 3 {
                 #expect(site.state.withLock { $0.tried.last } == 1, "the canary")
                 // A person gives the run up.
                 site.state.withLock { state in
                     let spec: JSONValue = ["spec": ["unschedulable": .null]]
-                    for node in nodes { state.cluster.patch(node: node, spec) }
+                    for node in nodes { state.cluster.send("PATCH", "/api/v1/nodes/\(node)", spec) }
                     state.last = .over
                 }
             }
@@ -139,33 +122,21 @@ struct StandingMaintenanceTests {
         let file = FileManager.default.temporaryDirectory.appending(path: "\(UUID()).json")
         defer { try? FileManager.default.removeItem(at: file) }
         try Data(#"{"done":{},"told":{},"isAtWork":true}"#.utf8).write(to: file)
-        let site = Site(Self.cluster())
         site.state.withLock { $0.last = last }
         try await site.sleep(until: try #require(Self.saturdays.nextOpening(after: site.now)))
         var maintenance = StandingMaintenance(site, time: site, file: file.path)
-        let patches = MaintenanceSettings(name: "patches", playbook: "patch.yaml")
         _ = try await maintenance.look([(patches, Self.saturdays)])
         #expect(site.state.withLock { $0.resumed } == times)
     }
 
     @Test func `a paused maintenance does not hold up the others`() async throws {
-        let site = Site(Self.cluster())
         site.state.withLock { $0.patch = 1 }
         var paused = MaintenanceSettings(name: "paused", playbook: "other.yaml")
         paused.isPaused = true
-        let patches = MaintenanceSettings(name: "patches", playbook: "patch.yaml")
         try await site.sleep(until: try #require(Self.saturdays.nextOpening(after: site.now)))
         var maintenance = StandingMaintenance(site, time: site, file: nil)
         let next = try await maintenance.look([(paused, Self.saturdays), (patches, Self.saturdays)])
         #expect(site.state.withLock { $0.patches.count } == 5)
         #expect(next <= site.now + .seconds(60), "somebody may end the pause")
-    }
-}
-
-extension PracticeCluster {
-    fileprivate mutating func patch(node: String, _ json: JSONValue) {
-        let headers = [("Content-Type", "application/merge-patch+json")]
-        let request = PracticeRequest(method: "PATCH", target: "/api/v1/nodes/\(node)", headers: headers, json: json)
-        _ = handle(request, now: now)
     }
 }

@@ -57,12 +57,6 @@ struct UserWatch {
     private func lead(_ pod: ObjectKey, _ label: String, in cluster: inout PracticeCluster) {
         var patch: JSONValue = ["metadata": ["labels": [:]]]
         patch["metadata", "labels", label] = .string(Self.labels[label] ?? "")
-        let request = PracticeRequest(
-            method: "PATCH",
-            target: "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)",
-            headers: [("Content-Type", "application/merge-patch+json")],
-            json: patch
-        )
-        _ = cluster.handle(request, now: cluster.now)
+        cluster.send("PATCH", "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)", patch)
     }
 }

@@ -19,8 +19,7 @@ struct VirtualCampaign {
     /// What is done to nodes fails on each of them.
     var isBad = false
     private(set) var witness = BudgetWitness()
-    private(set) var kills = 0
-    private(set) var faults = 0
+    private var kills = 0
     private var script: CampaignScript
     private let outline: RolloutOutline
     private var machine: Rollout
@@ -31,7 +30,7 @@ struct VirtualCampaign {
     private var wake: Instant?
     private var seen = -1
     /// Cordoned by somebody else before the campaign.
-    private let foreign: String
+    let foreign: String
 
     static let run = "run-1"
     private static let morning = Instant(milliseconds: 1_795_413_600_000)
@@ -56,7 +55,7 @@ struct VirtualCampaign {
             deadlines: Deadlines(drain: .seconds(300), nodeReady: .seconds(120), recover: .seconds(300))
         )
         machine = Rollout(outline)
-        send("PATCH", "/api/v1/nodes/\(foreign)", ["spec": ["unschedulable": true]])
+        cluster.send("PATCH", "/api/v1/nodes/\(foreign)", ["spec": ["unschedulable": true]])
     }
 
     /// A campaign in which nothing goes wrong, watched by the users.
@@ -68,8 +67,8 @@ struct VirtualCampaign {
     init(
         on cluster: PracticeCluster,
         _ waves: [Wave],
-        starters: Set<WorkloadID>,
-        switchesOver: Bool,
+        starters: Set<WorkloadID> = [],
+        switchesOver: Bool = false,
         rebalances: Bool = false
     ) {
         script = CampaignScript(seed: 1)
@@ -224,10 +223,12 @@ struct VirtualCampaign {
 
     private mutating func perform(_ effect: Effect) -> [Event] {
         switch effect {
-        case .prove(let wave): return prove(wave)
+        case .prove(let wave): return [.waveAdmitted(wave: wave, healthy: health)]
         case .invite(let nodes, _): return invite(nodes)
         case .prepare(let node): return [.prepared(node: node, steps: [])]
-        case .cordon(let node): return [cordon(node)]
+        case .cordon(let node):
+            setCordon(of: node, owner: .string(Self.run))
+            return [.cordoned(node: node)]
         case .uncordon(let node): return uncordon(node)
         case .evict(let node, let pod, let uid): return [evict(pod, uid, from: node)]
         case .perform(let node, let step, _):
@@ -241,9 +242,8 @@ struct VirtualCampaign {
         }
     }
 
-    private func prove(_ wave: Int) -> [Event] {
-        let healthy = LiveCluster(cluster.view()).healthyPods.sorted { $0.key < $1.key }
-        return [.waveAdmitted(wave: wave, healthy: healthy.map { WorkloadHealth(workload: $0.key, healthy: $0.value) })]
+    private var health: [WorkloadHealth] {
+        LiveCluster(cluster.view()).healthyPods.sorted { $0.key < $1.key }.map { .init(workload: $0, healthy: $1) }
     }
 
     /// One at a time, two of them out at most.
@@ -252,29 +252,19 @@ struct VirtualCampaign {
             take(machine.handle(.uninvited, at: cluster.now))
             return []
         }
-        let healthy = LiveCluster(cluster.view()).healthyPods.sorted { $0.key < $1.key }
-        let health = healthy.map { WorkloadHealth(workload: $0.key, healthy: $0.value) }
         return [.joined(node: node, healthy: health)]
     }
 
-    private mutating func cordon(_ node: String) -> Event {
-        let annotations: JSONValue = [Node.cordonOwnerAnnotation: .string(Self.run)]
-        send(
-            "PATCH",
-            "/api/v1/nodes/\(node)",
-            ["metadata": ["annotations": annotations], "spec": ["unschedulable": true]]
-        )
-        return .cordoned(node: node)
+    /// - Parameter owner: null takes the cordon away.
+    private mutating func setCordon(of node: String, owner: JSONValue) {
+        var patch: JSONValue = ["metadata": ["annotations": [Node.cordonOwnerAnnotation: owner]]]
+        patch["spec"] = ["unschedulable": owner == .null ? .null : true]
+        cluster.send("PATCH", "/api/v1/nodes/\(node)", patch)
     }
 
     private mutating func uncordon(_ node: String) -> [Event] {
         let spec = cluster.object(.node, ObjectKey(namespace: "", name: node))?["spec"]
-        let annotations: JSONValue = [Node.cordonOwnerAnnotation: .null]
-        send(
-            "PATCH",
-            "/api/v1/nodes/\(node)",
-            ["metadata": ["annotations": annotations], "spec": ["unschedulable": .null]]
-        )
+        setCordon(of: node, owner: .null)
         // A process that is dead had done it already.
         if spec?["unschedulable"]?.bool != true { return [.foundOpen(node: node), .uncordoned(node: node)] }
         return [.uncordoned(node: node)]
@@ -282,26 +272,20 @@ struct VirtualCampaign {
 
     private mutating func evict(_ pod: PodID, _ uid: String, from node: String) -> Event {
         if let starter = starters.first(where: { $0.namespace == pod.namespace && pod.name.hasPrefix("\($0.name)-") }) {
-            send(
-                "PATCH",
-                "/apis/apps/v1/namespaces/\(pod.namespace)/deployments/\(starter.name)",
-                ["spec": ["template": ["metadata": ["annotations": ["evenkeel.io/moved-pod": .string(uid)]]]]]
-            )
+            let template: JSONValue = ["metadata": ["annotations": ["evenkeel.io/moved-pod": .string(uid)]]]
+            let path = "/apis/apps/v1/namespaces/\(pod.namespace)/deployments/\(starter.name)"
+            cluster.send("PATCH", path, ["spec": ["template": template]])
             return .evictionAdmitted(node: node, pod: pod, uid: uid)
         }
         let key = ObjectKey(namespace: pod.namespace, name: pod.name)
         // Before the answer: a copy of the cluster for afterwards would cost more than all else.
         let look = cluster.object(.pod, key).map { witness.look(at: key, $0, in: cluster) } ?? []
-        let answer = send(
-            "POST",
-            "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction",
-            [
-                "apiVersion": "policy/v1", "kind": "Eviction",
-                "metadata": ["name": .string(pod.name), "namespace": .string(pod.namespace)],
-                "deleteOptions": ["preconditions": ["uid": .string(uid)]],
-            ]
-        )
-        switch answer.status {
+        let eviction: JSONValue = [
+            "apiVersion": "policy/v1", "kind": "Eviction",
+            "metadata": ["name": .string(pod.name), "namespace": .string(pod.namespace)],
+            "deleteOptions": ["preconditions": ["uid": .string(uid)]],
+        ]
+        switch cluster.send("POST", "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction", eviction).status {
         case 201:
             witness.granted(look)
             return .evictionAdmitted(node: node, pod: pod, uid: uid)
@@ -314,7 +298,6 @@ struct VirtualCampaign {
     // MARK: Faults
 
     private mutating func fault() {
-        faults += 1
         switch script.fault() {
         case .loss(let number):
             witness.expectLoss(of: "n\(number)", in: cluster)
@@ -322,11 +305,8 @@ struct VirtualCampaign {
         case .scale(let replicas): change("app0", replicas: replicas)
         case .tighten:
             witness.expectChange(in: cluster)
-            send(
-                "PATCH",
-                "/apis/policy/v1/namespaces/shop/poddisruptionbudgets/app0",
-                ["spec": ["maxUnavailable": 1, "minAvailable": .null]]
-            )
+            let rule: JSONValue = ["maxUnavailable": 1, "minAvailable": .null]
+            cluster.send("PATCH", "/apis/policy/v1/namespaces/shop/poddisruptionbudgets/app0", ["spec": rule])
         case .controllersStop:
             cluster.setControllersRunning(false)
             cluster.advance(to: cluster.now + .seconds(4))
@@ -343,15 +323,9 @@ struct VirtualCampaign {
     private mutating func change(_ app: String, replicas: Int) {
         witness.expectChange(in: cluster)
         for plural in ["deployments", "statefulsets"] {
-            send("PATCH", "/apis/apps/v1/namespaces/shop/\(plural)/\(app)", ["spec": ["replicas": JSONValue(replicas)]])
+            let path = "/apis/apps/v1/namespaces/shop/\(plural)/\(app)"
+            cluster.send("PATCH", path, ["spec": ["replicas": JSONValue(replicas)]])
         }
-    }
-
-    @discardableResult
-    mutating func send(_ method: String, _ target: String, _ json: JSONValue) -> PracticeResponse {
-        let type = method == "PATCH" ? "application/merge-patch+json" : "application/json"
-        let request = PracticeRequest(method: method, target: target, headers: [("Content-Type", type)], json: json)
-        return cluster.handle(request, now: cluster.now)
     }
 
     // MARK: What is left
@@ -367,7 +341,6 @@ struct VirtualCampaign {
 
     /// What the run knows to have cordoned.
     var known: [String] { machine.cordonedNodes }
-    var foreignNode: String { foreign }
     var waves: [Wave] { outline.waves }
     var plannedNodes: [String] { waves.flatMap(\.nodes) }
     var events: [RecordedEvent] { journal.map { RecordedEvent(at: $0.at, event: $0.event) } }

@@ -11,15 +11,13 @@ struct VirtualCampaignTests {
     private static let start = environment("EVENKEEL_SEED") ?? 1
     private static let count = environment("EVENKEEL_CAMPAIGNS") ?? UInt64(Thoroughness.cases(20, of: 1000))
 
-    private static func environment(_ name: String) -> UInt64? {
+    static func environment(_ name: String) -> UInt64? {
         ProcessInfo.processInfo.environment[name].flatMap { UInt64($0) }
     }
 
     @Test(arguments: 0..<blocks)
     func `no campaign exceeds a budget by an eviction or forgets a node`(block: Int) {
-        var evictions = 0
-        var finished = 0
-        var nodes = 0
+        var (evictions, finished, nodes) = (0, 0, 0)
         for index in stride(from: block, to: Int(Self.count), by: Self.blocks) {
             let seed = Self.start + UInt64(index)
             let isPlanned = index / Self.blocks % 5 == 0
@@ -30,7 +28,7 @@ struct VirtualCampaignTests {
             nodes += campaign.plannedNodes.count
             #expect(campaign.witness.violations.isEmpty, "seed \(seed)")
             #expect(end != .stuck, "seed \(seed)")
-            var expected = [campaign.foreignNode: ""]
+            var expected = [campaign.foreign: ""]
             for node in campaign.known { expected[node] = VirtualCampaign.run }
             #expect(campaign.cordons == expected, "seed \(seed): \(end)")
             if end == .finished {
@@ -39,8 +37,6 @@ struct VirtualCampaignTests {
             }
         }
         // A suite in which nothing happens would prove nothing.
-        #expect(evictions > 0)
-        #expect(finished > 0)
-        #expect(nodes > 0)
+        #expect(evictions > 0 && finished > 0 && nodes > 0)
     }
 }
