@@ -1,63 +1,99 @@
 import ClusterModel
-import Foundation
 import Testing
 
 @testable import Kubernetes
 
-/// What is odd is read right, or refused with the object's name.
+/// What is odd is read right, or refused in one line.
 struct BadSnapshotTests {
     private static let node = #"{"kind":"Node","metadata":{"name":"n1"}}"#
     private static let noPods = #"{"kind":"PodList","items":[]}"#
+    private let folder = ScratchFolder()
 
-    private static func pod(_ name: String = "p", _ more: String) -> String {
-        #"{"kind":"Pod","metadata":{"namespace":"a","name":"\#(name)"},\#(more)}"#
-    }
+    private static func pod(_ spec: String, _ name: String = "p") -> String { object(name, kind: "Pod", spec: spec) }
+    private static func asks(_ list: String) -> String { pod(#""containers":[{"resources":{"requests":{\#(list)}}}]"#) }
+    private static func budget(_ spec: String) -> String { object("b", kind: "PodDisruptionBudget", spec: spec) }
 
-    private static func requests(_ list: String) -> String {
-        pod("p", #""spec":{"containers":[{"resources":{"requests":{\#(list)}}}]}"#)
-    }
+    /// A snapshot of a node and these objects.
+    private func read(_ objects: String...) throws -> Cluster { try folder.snapshot(Self.node + objects.joined()) }
 
-    @Test(arguments: [
-        (requests(#""cpu":"one""#), "Pod a/p: ", "cpu: “one” is no quantity"),
-        (requests(#""memory":"-1Gi""#), "Pod a/p: ", "memory: -1Gi is negative"),
-        (requests(#""nvidia.com/gpu":-1"#), "Pod a/p: ", "nvidia.com/gpu: -1 is negative"),
-        (requests(#""cpu":["1"]"#), "Pod a/p: ", "a simple value was expected"),
-        (pod("p", #""spec":{"priority":99999999999}"#), "Pod a/p: ", "is not between"),
-        (pod("p", #""spec":{"topologySpreadConstraints":[{"maxSkew":0}]}"#), "Pod a/p: ", "is not between"),
-        (pod("p", #""spec":{"containers":[{"ports":[{"hostPort":70000}]}]}"#), "Pod a/p: ", "is not between"),
-        (pod("p", #""spec":{"nodeName":"n\x"}"#), "Pod a/p: ", "is no escape"),
-        (pod("p", #""spec":{"nodeName":"\ud800"}"#), "Pod a/p: ", "half a surrogate pair"),
-        (pod("p", #""spec":[]"#), "Pod a/p: ", "“{” was expected"),
+    private static let nonsense: [(String, String, String)] = [
+        (asks(#""cpu":"one""#), "Pod a/p: ", "cpu: “one” is no quantity"),
+        (asks(#""memory":"-1Gi""#), "Pod a/p: ", "memory: -1Gi is negative"),
+        (asks(#""nvidia.com/gpu":-1"#), "Pod a/p: ", "nvidia.com/gpu: -1 is negative"),
+        (asks(#""cpu":["1"]"#), "Pod a/p: ", "a simple value was expected"),
+        (pod(#""priority":99999999999"#), "Pod a/p: ", "is not between"),
+        (pod(#""topologySpreadConstraints":[{"maxSkew":0}]"#), "Pod a/p: ", "is not between"),
+        (pod(#""containers":[{"ports":[{"hostPort":70000}]}]"#), "Pod a/p: ", "is not between"),
+        (pod(#""nodeName":"n\x""#), "Pod a/p: ", "is no escape"),
+        (pod(#""nodeName":"\ud800""#), "Pod a/p: ", "half a surrogate pair"),
+        (#"{"kind":"Pod","metadata":{"namespace":"a","name":"p"},"spec":[]}"#, "Pod a/p: ", "“{” was expected"),
         (#"{"kind":"Pod","metadata":{"namespace":"a"}}"#, "a Pod: ", "the object has no name"),
         (#"{"kind":"Pod","metadata":null}"#, "a Pod: ", "the object has no name"),
         (#"{"kind":"Deployment","metadata":{"name":"d"},"spec":{"replicas":-1}}"#, "Deployment d: ", "is not between"),
-        (
-            #"{"kind":"Job","metadata":{"name":"j"},"status":{"failed":9223372036854775807}}"#, "Job j: ",
-            "is not between"
-        ),
-        (
-            #"{"kind":"PodDisruptionBudget","metadata":{"name":"b"},"spec":{"minAvailable":9223372036854775807}}"#,
-            "PodDisruptionBudget b: ", "is not between"
-        ),
         (#"{"kind":"Deployment","metadata":{"name":"d"},"spec":{"replicas":1.5}}"#, "Deployment d: ", "whole number"),
+        (#"{"kind":"Job","metadata":{"name":"j"},"status":{"failed":\#(Int.max)}}"#, "Job j: ", "is not between"),
+        (budget(#""minAvailable":\#(Int.max)"#), "PodDisruptionBudget a/b: ", "is not between"),
+        (budget(#""minAvailable":"half""#), "PodDisruptionBudget a/b: ", "neither a number nor a percentage"),
+        (#"{"kind":"Node","metadata":{"name":"n"},"status":{"allocatable":{"pods":"x"}}}"#, "Node n: ", "no quantity"),
+    ]
+
+    @Test(arguments: nonsense)
+    func `an object that makes no sense is refused by name and place`(json: String, name: String, why: String) throws {
+        let line = try folder.refusal(of: (Self.node + "\n" + json).utf8)
+        #expect(line.contains(name) && line.contains(why) && line.contains(" line 2 column "), "\(line)")
+    }
+
+    private static let homes = ["a", "b"].map {
+        #"{"kind":"Namespace","metadata":{"name":"kube-system","uid":"\#($0)"}}"#
+    }
+    private static let errors: [(String, SnapshotError)] = [
+        ("", .empty(file: "FILE")), (" \n", .empty(file: "FILE")), ("apiVersion: v1", .notObjects(file: "FILE")),
+        ("[1]", .notObjects(file: "FILE")), (#"{"a":1}"#, .notObjects(file: "FILE")),
         (
-            #"{"kind":"PodDisruptionBudget","metadata":{"name":"b","namespace":"a"},"spec":{"minAvailable":"half"}}"#,
-            "PodDisruptionBudget a/b: ", "neither a number nor a percentage"
+            "{\"kind\":\"NodeList\",\n\"items\":[{\"me",
+            .broken(file: "FILE", why: "a Node: truncated JSON at line 2 column 14")
         ),
-        (
-            #"{"kind":"Node","metadata":{"name":"n2"},"status":{"allocatable":{"pods":"many"}}}"#, "Node n2: ",
-            "no quantity"
-        ),
-    ])
-    func `an object that makes no sense is refused by name and place`(
-        object: String,
-        subject: String,
-        why: String
-    ) async throws {
-        let error = await #expect(throws: SnapshotError.self) { try await snapshot(Self.node + "\n" + object) }
-        let line = error?.description ?? ""
-        #expect(line.contains(subject) && line.contains(why) && line.contains(" line 2 column "), "\(line)")
-        #expect(!line.contains("\n"))
+        (noPods, .lacks(kind: "Node", file: "FILE")), (node, .lacks(kind: "Pod", file: "FILE")),
+        (#"{"kind":"NodeList","items":[]}"# + noPods, .lacks(kind: "Node", file: "FILE")),
+        (node + homes.joined() + noPods, .severalClusters(file: "FILE")),
+        ("NAME   STATUS", .format(.table, file: "FILE")), ("<html>", .format(.page, file: "FILE")),
+    ]
+
+    @Test(arguments: errors) func `what is wrong with a file has its name`(text: String, error: SnapshotError) throws {
+        #expect(try folder.refusal(of: text.utf8) == error.description)
+    }
+
+    private static let strangers: [(String, String)] = [
+        ("<html>Sign in</html>", "is a web page"), ("PK\u{3}\u{4}", "no sound zip archive"),
+        ("NAME   STATUS\ncp-1   Ready", "is a table"), ("Name:       cp-1\nRoles:", "kubectl describe"),
+        ("cp-1   Ready", "holds no Kubernetes objects"), (#"{"kind":"Table","rows":[]}"#, "is a table"),
+        (#"{"kind":"Status","message":"nodes is forbidden"}"#, "what the API server answered: nodes is forbidden"),
+        ("kind: Node\nmetadata: [", "unexpected YAML at line 3"), ("kind: a\nkind: b", "kind is there twice"),
+        (#"{"type":"DELETED","object":\#(node)}"#, "take a list instead"), (node + noPods + "}", "FILE"),
+        (#"{"items":[{"a":1}]}"#, "holds no Kubernetes objects"),
+    ]
+
+    @Test(arguments: strangers) func `what is no snapshot is told in plain words`(text: String, why: String) throws {
+        #expect(try folder.refusal(of: text.utf8).contains(why))
+    }
+
+    @Test func `bytes that are no text are refused`() throws {
+        let zstandard = SnapshotError.format(.zstandard, file: "FILE")
+        #expect(try folder.refusal(of: [0x28, 0xB5, 0x2F, 0xFD, 4]) == zstandard.description)
+        let name = Array(#"{"kind":"Node","metadata":{"name":"n"#.utf8) + [0xC3, 0x28] + Array("\"}}".utf8)
+        #expect(try folder.refusal(of: name).contains("not UTF-8"))
+    }
+
+    @Test func `lists within lists and anchors of anchors end somewhere, other nesting does not matter`() throws {
+        func nested(_ opening: String, _ closing: String, _ depth: Int) -> String {
+            String(repeating: opening, count: depth) + String(repeating: closing, count: depth)
+        }
+        let lists = nested(#"{"kind":"List","items":["#, "]}", 100_000)
+        #expect(try folder.refusal(of: lists.utf8).contains("lists within lists"))
+        let anchors = (1...30).map { "\na\($0): &a\($0) [*a\($0 - 1), *a\($0 - 1)]" }.joined()
+        #expect(try folder.refusal(of: "kind: Node\na0: &a0 [x, x, x, x]\(anchors)".utf8).contains("grow too large"))
+        let deep = #"{"kind":"Pod","metadata":{"name":"p"},"deep":\#(nested("[", "]", 200_000))}"#
+        #expect(try read(deep).pods.count == 1)
     }
 
     @Test(arguments: [
@@ -68,142 +104,77 @@ struct BadSnapshotTests {
         (#""x.y/z":"9223372036854775807""#, Resources(pods: 1, extended: ["x.y/z": Resources.ceiling])),
         (#""cpu":null"#, Resources(pods: 1)),
     ])
-    func `legal quantities are read, absurd ones up to a ceiling`(list: String, expected: Resources) async throws {
-        #expect(try await snapshot(Self.node + Self.requests(list)).pods.map(\.requests) == [expected])
+    func `legal quantities are read, absurd ones up to a ceiling`(list: String, expected: Resources) throws {
+        #expect(try read(Self.asks(list)).pods.map(\.requests) == [expected])
     }
 
-    @Test func `missing status and unknown fields are taken as they are`() async throws {
+    @Test func `missing status and unknown fields are taken as they are`() throws {
         let text = #"{"kind":"Node","future":{"a":[1,{"b":null}]},"metadata":{"name":"n1"},"spec":{"novel":true}}"#
-        let cluster = try await snapshot(text + Self.pod("p", #""spec":{"novel":[{}]},"more":1"#))
+        let cluster = try folder.snapshot(
+            text + #"{"kind":"Pod","metadata":{"name":"p"},"spec":{"novel":[{}]},"more":1}"#
+        )
         #expect(cluster.nodes == [Node(name: "n1", ready: true, allocatable: .zero)])
-        #expect(cluster.pods.map(\.phase) == [.unknown])
-        #expect(cluster.pods.map(\.ready) == [false])
+        #expect(cluster.pods.map(\.phase) == [.unknown] && cluster.pods.map(\.ready) == [false])
     }
 
-    @Test func `a node that states no allocatable offers its capacity`() async throws {
+    @Test func `a node that states no allocatable offers its capacity`() throws {
         let node = #"{"kind":"Node","metadata":{"name":"n1"},"status":{"capacity":{"cpu":"4"}}}"#
-        #expect(try await snapshot(node + Self.noPods).nodes.map(\.allocatable.cpu) == [4000])
+        #expect(try folder.snapshot(node + Self.noPods).nodes.map(\.allocatable.cpu) == [4000])
     }
 
-    @Test func `of two different objects of one name the later counts, and is noted`() async throws {
-        let first = Self.pod("p", #""spec":{"nodeName":"n1"}"#)
-        let second = Self.pod("p", #""spec":{"nodeName":"n1","priority":7}"#)
-        let cluster = try await snapshot(Self.node + first + second)
-        #expect(cluster.pods.map(\.priority) == [7])
-        #expect(cluster.problems == [.duplicate(object: "Pod a/p")])
-        #expect(try await snapshot(Self.node + first + first).problems == [])
+    @Test func `of two different objects of one name the later counts, and is noted`() throws {
+        let first = Self.pod(#""nodeName":"n1""#)
+        let cluster = try read(first, Self.pod(#""nodeName":"n1","priority":7"#))
+        #expect(cluster.pods.map(\.priority) == [7] && cluster.problems == [.duplicate(object: "Pod a/p")])
+        #expect(try read(first, first).problems == [])
         let other = #"{"kind":"Node","metadata":{"name":"n1","labels":{"a":"b"}}}"#
-        #expect(try await snapshot(Self.node + other + first).problems == [.duplicate(object: "Node n1")])
-        let jobs = [0, 1].map { #"{"kind":"StatefulSet","metadata":{"name":"s"},"spec":{"replicas":\#($0)}}"# }
-        let sets = try await snapshot(Self.node + first + jobs.joined())
-        #expect(sets.problems == [.duplicate(object: "StatefulSet default/s")])
+        #expect(try read(other, first).problems == [.duplicate(object: "Node n1")])
+        let sets = [0, 1].map { #"{"kind":"StatefulSet","metadata":{"name":"s"},"spec":{"replicas":\#($0)}}"# }
+        #expect(try read(first, sets.joined()).problems == [.duplicate(object: "StatefulSet default/s")])
     }
 
-    @Test func `many pods of one name in any order leave the last of each`() async throws {
-        let pods = (0..<60).map { Self.pod("pod-\($0 * 7 % 20)", #""spec":{"nodeName":"n1","priority":\#($0)}"#) }
-        let cluster = try await snapshot(Self.node + pods.joined())
-        #expect(cluster.pods.count == 20)
-        #expect(cluster.pods.map(\.id) == cluster.pods.map(\.id).sorted())
-        for pod in cluster.pods {
-            let last = (0..<60).last { "pod-\($0 * 7 % 20)" == pod.id.name }
-            #expect(pod.priority == last)
-        }
+    @Test func `many pods of one name in any order leave the last of each`() throws {
+        let pods = try read(
+            (0..<60).map { Self.pod(#""nodeName":"n1","priority":\#($0)"#, "p\($0 * 7 % 20)") }.joined()
+        ).pods
+        #expect(pods.count == 20 && pods.map(\.id) == pods.map(\.id).sorted())
+        for pod in pods { #expect(pod.priority == (0..<60).last { "p\($0 * 7 % 20)" == pod.id.name }) }
     }
 
-    @Test func `a pod on an unknown node stays, and is noted`() async throws {
-        let cluster = try await snapshot(Self.node + Self.pod("p", #""spec":{"nodeName":"ghost"}"#))
-        let id = PodID(namespace: "a", name: "p")
-        #expect(cluster.pod(id)?.node == "ghost")
-        #expect(cluster.problems == [.unknownNode(pod: id, node: "ghost")])
+    @Test func `a pod on an unknown node stays, and is noted`() throws {
+        let (cluster, id) = (try read(Self.pod(#""nodeName":"ghost""#)), PodID(namespace: "a", name: "p"))
+        #expect(cluster.pod(id)?.node == "ghost" && cluster.problems == [.unknownNode(pod: id, node: "ghost")])
     }
 
-    private static func set(_ name: String, ownedBy owner: String, _ kind: String = "ReplicaSet") -> String {
-        #"{"kind":"ReplicaSet","metadata":{"namespace":"a","name":"\#(name)","ownerReferences":[{"controller":true,"kind":"\#(kind)","name":"\#(owner)"}]}}"#
+    private func set(_ name: String, of above: String, _ kind: String = "ReplicaSet") -> String {
+        object(name, kind: "ReplicaSet", owner(kind, above))
     }
 
-    private static func owned(by owner: String) -> String {
-        #"{"kind":"Pod","metadata":{"namespace":"a","name":"p-\#(owner)","ownerReferences":[{"controller":true,"kind":"ReplicaSet","name":"\#(owner)"}]}}"#
-    }
+    private func pod(of set: String) -> String { object("p-\(set)", kind: "Pod", owner("ReplicaSet", set)) }
 
     @Test(arguments: [["x", "y"], ["x"], ["x", "y", "z"]])
-    func `controllers that own one another are cut apart`(names: [String]) async throws {
-        let ring = zip(names, names.dropFirst() + names.prefix(1)).map { Self.set($0, ownedBy: $1) }
-        let text = Self.node + ring.joined() + names.map(Self.owned).joined()
-        let cluster = try await snapshot(text)
+    func `controllers that own one another are cut apart`(names: [String]) throws {
+        let ring = zip(names, names.dropFirst() + names.prefix(1)).map { set($0, of: $1) }
+        let cluster = try read(ring.joined(), names.map { pod(of: $0) }.joined())
         let ids = names.map { WorkloadID(kind: "ReplicaSet", namespace: "a", name: $0) }
         #expect(cluster.problems == ids.map { .ownerCycle($0) })
-        #expect(cluster.pods.map(\.workload) == ids.map { $0 })
-        #expect(Set(cluster.workloads.keys) == Set(ids))
+        #expect(cluster.pods.compactMap(\.workload) == ids && Set(cluster.workloads.keys) == Set(ids))
     }
 
-    @Test func `a chain of ReplicaSets leads to its top, also one that hangs on a ring`() async throws {
-        let chain = Self.set("x", ownedBy: "y") + Self.set("y", ownedBy: "d", "Deployment")
-        let text = Self.node + chain + Self.owned(by: "x")
-        #expect(try await snapshot(text).pods.first?.workload?.description == "Deployment a/d")
-        let ring = Self.set("tail", ownedBy: "x") + Self.set("x", ownedBy: "x") + Self.owned(by: "tail")
-        let cut = try await snapshot(Self.node + ring)
-        #expect(cut.pods.first?.workload?.name == "tail")
+    @Test func `a chain of ReplicaSets leads to its top, also one that hangs on a ring`() throws {
+        let chain = try read(set("x", of: "y"), set("y", of: "d", "Deployment"), pod(of: "x"))
+        #expect(chain.pods.first?.workload?.description == "Deployment a/d")
+        #expect(try read(set("tail", of: "x"), set("x", of: "x"), pod(of: "tail")).pods.first?.workload?.name == "tail")
     }
 
-    @Test func `packing does not matter`() async throws {
-        let list =
-            #"{"kind":"List","items":[\#(Self.node),{"kind":"List","items":[{"kind":"PodList","items":[{"metadata":{"name":"p"}}]}]}]}"#
-        #expect(try await snapshot("\u{FEFF}" + list).pods.map(\.id.description) == ["default/p"])
-        #expect(try await snapshot(Self.node + Self.noPods + #"{"kind":"List","items":null}"#).pods.isEmpty)
-    }
-
-    @Test func `lists within lists end somewhere, other nesting does not matter`() async throws {
-        let opening = String(repeating: #"{"kind":"List","items":["#, count: 100_000)
-        let closing = String(repeating: "]}", count: 100_000)
-        let error = await #expect(throws: SnapshotError.self) { try await snapshot(opening + closing) }
-        #expect(error?.description.contains("lists within lists") == true)
-        let deep = String(repeating: "[", count: 200_000) + String(repeating: "]", count: 200_000)
-        #expect(try await snapshot(Self.node + Self.pod("p", "\"deep\":\(deep)")).pods.count == 1)
-    }
-
-    @Test func `huge and escaped texts are read whole`() async throws {
+    @Test func `huge and escaped texts are read whole`() throws {
         let huge = String(repeating: "x", count: 1 << 20)
-        let pod =
-            #"{"kind":"Pod","metadata":{"namespace":"a","name":"p","labels":{"k\u00e9":"\#(huge)","e":"\ud83d\ude00\"\\"}}}"#
-        let labels = try await snapshot(Self.node + pod).pods.first?.labels
-        #expect(labels == ["k\u{e9}": huge, "e": "\u{1F600}\"\\"])
-    }
-
-    @Test(
-        arguments: [
-            ([0x28, 0xB5, 0x2F, 0xFD, 4], SnapshotError.Format.zstandard),
-            (Array("NAME   STATUS".utf8), .table), (Array("<html>".utf8), .page),
-        ] as [([UInt8], SnapshotError.Format)]
-    )
-    func `files that are no JSON are told apart`(bytes: [UInt8], format: SnapshotError.Format) async throws {
-        try await ScratchFolder.use { folder in
-            let path = folder.path("0.json")
-            try Data(bytes).write(to: URL(fileURLWithPath: path))
-            #expect(throws: SnapshotError.format(format, file: path)) { try SnapshotReader.read(paths: [path]) }
-        }
-    }
-
-    @Test func `a name that is not UTF-8 is refused`() async throws {
-        try await ScratchFolder.use { folder in
-            let path = folder.path("0.json")
-            let bytes = Array(#"{"kind":"Node","metadata":{"name":"n"#.utf8) + [0xC3, 0x28] + Array("\"}}".utf8)
-            try Data(bytes).write(to: URL(fileURLWithPath: path))
-            let error = #expect(throws: SnapshotError.self) { try SnapshotReader.read(paths: [path]) }
-            #expect(error?.description.contains("not UTF-8") == true)
-        }
-    }
-
-    @Test func `what follows a document must be another one`() async throws {
-        let error = await #expect(throws: SnapshotError.self) {
-            try await snapshot(Self.node + Self.noPods + "}")
-        }
-        #expect(error?.description.contains("0.json") == true)
+        let pod = object("p", kind: "Pod", #""labels":{"k\u00e9":"\#(huge)","e":"\ud83d\ude00\"\\"}"#)
+        #expect(try read(pod).pods.first?.labels == ["k\u{e9}": huge, "e": "\u{1F600}\"\\"])
     }
 }
 
 extension Cluster {
     /// Without what is said of a whole snapshot, such as that these have no status.
-    fileprivate var problems: [SourceNote] {
-        notes.filter { if case .remark = $0 { false } else { true } }
-    }
+    fileprivate var problems: [SourceNote] { notes.filter { if case .remark = $0 { false } else { true } } }
 }

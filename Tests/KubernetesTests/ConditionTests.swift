@@ -10,6 +10,7 @@ import Testing
 struct ConditionTests {
     private static let get = "GET /api/v1/nodes/n1"
     private static let patch = "PATCH /api/v1/nodes/n1/status"
+    private static let ready = condition("Ready", "KubeletReady")
     private static let ours = condition("DrainInProgress", "EvenkeelDrainStarted", "its pods leave")
 
     private static func condition(_ type: String, _ reason: String, _ text: String = "") -> String {
@@ -39,15 +40,12 @@ struct ConditionTests {
     }
 
     @Test func `a sign becomes a condition, and those that no longer hold are taken away`() async throws {
-        let written = try #require(
-            try await write([NodeSign(.drained, "empty")], over: [Self.condition("Ready", "KubeletReady"), Self.ours])
-        )
-        #expect(written.keys.sorted() == ["DrainInProgress", "Drained"])
-        #expect(written["DrainInProgress"]?["$patch"] == "delete")
-        #expect(written["Drained"]?["status"] == "True")
-        #expect(written["Drained"]?["reason"] == "EvenkeelDrainCompleted")
-        #expect(written["Drained"]?["message"] == "empty")
-        #expect(written["Drained"]?["lastTransitionTime"] != nil)
+        let written = try await write([NodeSign(.drained, "empty")], over: [Self.ready, Self.ours])
+        #expect(written?.keys.sorted() == ["DrainInProgress", "Drained"])
+        #expect(written?["DrainInProgress"]?["$patch"] == "delete")
+        let drained = try #require(written?["Drained"])
+        #expect(["status", "reason", "message"].map { drained[$0] } == ["True", "EvenkeelDrainCompleted", "empty"])
+        #expect(drained["lastTransitionTime"] != nil)
     }
 
     @Test func `another text does not change since when a condition holds`() async throws {
@@ -56,12 +54,9 @@ struct ConditionTests {
         #expect(written?["DrainInProgress"]?["lastTransitionTime"] == nil)
     }
 
-    @Test func `what a node shows already is not written again`() async throws {
+    @Test func `what a node shows already, or somebody else has written, stays`() async throws {
         #expect(try await write([NodeSign(.draining, "its pods leave")], over: [Self.ours]) == nil)
-        #expect(try await write([], over: [Self.condition("Ready", "KubeletReady")]) == nil)
-    }
-
-    @Test func `what somebody else has written stays`() async throws {
+        #expect(try await write([], over: [Self.ready]) == nil)
         let theirs = Self.condition("MaintenancePlanned", "AdminRequested", "new disks")
         #expect(try await write([], over: [theirs]) == nil)
         #expect(try await write([NodeSign(.planned, "tonight")], over: [theirs]) == nil)
@@ -69,22 +64,17 @@ struct ConditionTests {
 
     @Test(arguments: [("v1.36.2", false), ("v1.37.0", true), ("v1.38.1+k3s1", true)])
     func `servers from 1.37 on have a place for it`(version: String, hasSigns: Bool) async throws {
-        let answer = StubAnswer.json(#"{"major":"1","gitVersion":"\#(version)"}"#)
-        try await StubAPI.withClient(["GET /version": [answer]]) { client, _ in
-            let answer = try await client.hasSigns()
-            #expect(answer == hasSigns)
-        }
+        let call = try await StubAPI.call(["GET /version": [.version(version)]]) { try await $0.hasSigns() }
+        #expect(try call.value == hasSigns)
     }
 
     @Test func `signs of ours are no work of somebody else`() throws {
         func node(_ condition: String) throws -> Node {
-            try scan(#"{"metadata":{"name":"n1"},"status":{"conditions":[\#(condition)]}}"#) { try Node(json: &$0) }
+            try readNode(#"{"metadata":{"name":"n1"},"status":{"conditions":[\#(condition)]}}"#)
         }
         let own = try node(Self.ours)
-        #expect(own.foreignWork == nil)
-        #expect(own.showsMaintenance)
+        #expect(own.foreignWork == nil && own.showsMaintenance)
         let theirs = try node(Self.condition("DrainInProgress", "KubectlDrainStarted"))
-        #expect(theirs.foreignWork != nil)
-        #expect(!theirs.showsMaintenance)
+        #expect(theirs.foreignWork != nil && !theirs.showsMaintenance)
     }
 }

@@ -1,6 +1,4 @@
 import ClusterModel
-import Foundation
-import NIOHTTP1
 import Ports
 import TestSupport
 import Testing
@@ -8,84 +6,58 @@ import Testing
 @testable import Kubernetes
 
 struct ConnectTests {
-    private func connect(_ config: Kubeconfig) async throws {
-        let client = try await KubernetesClient.connect(config, userAgent: "test", time: LeapTime(), jitter: { 1 })
-        try await client.shutdown()
-    }
-
     @Test func `a refused connection is told at once, with host and port`() async throws {
-        let config = try await StubAPI.serve([:]) { $0.kubeconfig }
-        let line = ": connection refused: nothing listens there: is this the API server's address, and is it up?"
-        await #expect(throws: ControlError.unreachable(config.server + line)) { try await connect(config) }
+        let call = try await StubAPI.connect { $0.server = "http://\(try desertedAddress())" }
+        let line = "connection refused: nothing listens there: is this the API server's address, and is it up?"
+        #expect(call.failure == "unreachable: SERVER: \(line)")
     }
 
-    @Test func `something that is no Kubernetes API is told from one`() async throws {
+    @Test func `what is no Kubernetes API, has no policy API or takes no token is told apart`() async throws {
         let page = StubAnswer(headers: [("Content-Type", "text/html")], body: "<html>")
-        try await StubAPI.serve(["GET /version": [page]]) { api in
-            let error = await #expect(throws: ControlError.self) { try await connect(api.kubeconfig) }
-            #expect(error?.description.hasSuffix("is it a Kubernetes API?") == true)
-        }
+        #expect(try await StubAPI.connect(["GET /version": [page]]).failure.hasSuffix("is it a Kubernetes API?"))
+        let bare = try await StubAPI.connect(["GET /apis/policy": [.json(#"{"versions":[]}"#)]])
+        #expect(bare.failure.contains("no policy API"))
+        let closed = try await StubAPI.connect(["GET /version": [.badToken]])
+        #expect(closed.failure.contains("401, it does not accept the kubeconfig's user"))
     }
 
-    @Test func `a server without the policy API is refused`() async throws {
-        var script = try StubAPI.greeting()
-        script["GET /apis/policy"] = [.json("{\"versions\":[]}")]
-        try await StubAPI.serve(script) { api in
-            let error = await #expect(throws: ControlError.self) { try await connect(api.kubeconfig) }
-            #expect(error?.description.contains("no policy API") == true)
+    @Test func `material that is no PEM or has expired is named before anything is sent`() async throws {
+        var config = Kubeconfig(context: "c", server: "https://\(try desertedAddress())", skipsVerification: false)
+        func line(_ time: LeapTime) async -> String {
+            await #expect(throws: ControlError.self) { try await config.withClient(time: time) { _ in } }?.description
+                ?? ""
         }
-    }
-
-    @Test func `a bad token is told where the version is asked for`() async throws {
-        try await StubAPI.serve(["GET /version": [try .recorded("auth-bad-token-401")]]) { api in
-            let error = await #expect(throws: ControlError.self) { try await connect(api.kubeconfig) }
-            #expect(error?.description.contains("401, it does not accept the kubeconfig's user") == true)
-        }
-    }
-
-    @Test func `a token file is read anew for each request`() async throws {
-        try await ScratchFolder.use { folder in
-            let path = try folder.write("token", "one\n")
-            try await StubAPI.serve(try StubAPI.greeting()) { api in
-                var config = api.kubeconfig
-                config.token = nil
-                config.tokenFile = path
-                let client = try await KubernetesClient.connect(config, userAgent: "test", time: LeapTime())
-                try folder.write("token", "two")
-                _ = try await client.uncordon(node: "n1", owner: "x")
-                try await client.shutdown()
-                let tokens = api.requests.compactMap { $0.headers.first(name: "Authorization") }
-                #expect(tokens == ["Bearer one", "Bearer one", "Bearer two"])
-            }
-        }
-    }
-
-    @Test(arguments: [true, false])
-    func `material that is no PEM is named`(isKey: Bool) async throws {
-        var config = Kubeconfig(context: "c", server: "https://127.0.0.1:1", skipsVerification: false)
-        if isKey {
-            config.certificate = .init(pem: Certificates.expired, source: "/etc/me.crt")
-            config.key = .init(pem: "nonsense", source: "/etc/me.key")
-        } else {
-            config.authority = .init(pem: "nonsense", source: "/etc/ca.crt")
-        }
-        let error = await #expect(throws: ControlError.self) {
-            let client = try await KubernetesClient.connect(
-                config,
-                userAgent: "test",
-                time: LeapTime(at: Instant(milliseconds: 0))
-            )
-            try await client.shutdown()
-        }
-        let line = isKey ? "/etc/me.key: holds no private key in PEM" : "/etc/ca.crt: holds no certificate in PEM"
-        #expect(error?.description.hasPrefix(line) == true)
-    }
-
-    @Test func `our own expired certificate is told before anything is sent`() async throws {
-        var config = Kubeconfig(context: "c", server: "https://127.0.0.1:1", skipsVerification: false)
+        let past = LeapTime(at: Instant(milliseconds: 0))
+        config.authority = .init(pem: "nonsense", source: "/etc/ca.crt")
+        #expect(await line(past).hasPrefix("/etc/ca.crt: holds no certificate in PEM"))
+        config.authority = nil
         config.certificate = .init(pem: Certificates.expired, source: "/etc/me.crt")
-        config.key = .init(pem: "unread", source: "/etc/me.key")
-        let error = await #expect(throws: ControlError.self) { try await connect(config) }
-        #expect(error?.description.hasPrefix("/etc/me.crt: the client certificate expired at ") == true)
+        config.key = .init(pem: "nonsense", source: "/etc/me.key")
+        #expect(await line(past).hasPrefix("/etc/me.key: holds no private key in PEM"))
+        #expect(await line(LeapTime()).hasPrefix("/etc/me.crt: the client certificate expired at "))
+    }
+
+    @Test func `a request goes through the proxy of the kubeconfig`() async throws {
+        // A plain proxy is asked for the whole URL; the stub answers as if it were the server.
+        let call = try await StubAPI.connect { ($0.server, $0.proxy) = ("http://api.invalid:6443", $0.server) }
+        #expect(call.api.requests.contains { $0.path.contains("api.invalid:6443") })
+    }
+
+    @Test(arguments: ["http", "socks5"])
+    func `a proxy that is away is told from the server`(kind: String) async throws {
+        let proxy = "\(kind)://\(try desertedAddress())"
+        let call = try await StubAPI.connect { ($0.server, $0.proxy) = ("https://api.invalid:6443", proxy) }
+        #expect(call.failure.contains("the proxy 127.0.0.1 cannot be reached"), "\(call.failure)")
+    }
+
+    @Test func `a request goes through a SOCKS5 proxy`() async throws {
+        try await StubAPI.serve { api in
+            try await SOCKSProxy.serve(to: api.port) { port in
+                var config = api.kubeconfig
+                (config.server, config.proxy) = ("http://api.invalid:6443", "socks5://127.0.0.1:\(port)")
+                try await config.withClient { _ in }
+            }
+            #expect(api.requests.contains { $0.path == "/version" })
+        }
     }
 }

@@ -17,29 +17,14 @@ struct DecodingTests {
         """
 
     @Test func `a node is read with what a campaign looks at`() throws {
-        let node = try scan(Self.node) { try Node(json: &$0) }
-        var expected = Node(
-            name: "n1",
-            uid: "u1",
-            resourceVersion: "7",
-            labels: ["pool": "gpu"],
-            taints: [Taint(key: "a", value: "b", effect: .noSchedule)],
-            unschedulable: true,
-            cordonOwner: "run-1",
-            ready: true,
-            allocatable: Resources(
-                cpu: 3920,
-                memory: 8 << 30,
-                ephemeralStorage: 1 << 30,
-                pods: 110,
-                extended: ["nvidia.com/gpu": 2]
-            ),
-            kubeletVersion: Version(major: 1, minor: 35, patch: 4),
-            bootID: "b1",
-            address: "10.0.0.1"
-        )
-        expected.addresses = ["n1", "10.0.0.1"]
-        expected.machineID = "m1"
+        let node = try readNode(Self.node)
+        var has = Resources(cpu: 3920, memory: 8 << 30, ephemeralStorage: 1 << 30, pods: 110)
+        has += Resources(extended: ["nvidia.com/gpu": 2])
+        var expected = Node(name: "n1", uid: "u1", resourceVersion: "7", labels: ["pool": "gpu"], allocatable: has)
+        expected.taints = [Taint(key: "a", value: "b", effect: .noSchedule)]
+        (expected.unschedulable, expected.cordonOwner, expected.ready) = (true, "run-1", true)
+        (expected.kubeletVersion, expected.bootID, expected.machineID) = (Version("1.35.4"), "b1", "m1")
+        (expected.address, expected.addresses) = ("10.0.0.1", ["n1", "10.0.0.1"])
         #expect(node == expected)
         #expect(node.heartbeat?.description == "2026-11-23T07:04:32.000Z")
     }
@@ -56,23 +41,22 @@ struct DecodingTests {
     ])
     func `a cordon has an owner if whoever wrote it also wrote the name`(writers: String, owner: String?) throws {
         let metadata = #"{"managedFields":[\#(writers)],"annotations":{"evenkeel.io/cordoned-by":"run-1"}}"#
-        let cordoned = try scan(#"{"metadata":\#(metadata),"spec":{"unschedulable":true}}"#) { try Node(json: &$0) }
+        let cordoned = try readNode(#"{"metadata":\#(metadata),"spec":{"unschedulable":true}}"#)
         #expect(cordoned.cordonOwner == owner)
-        let open = try scan(#"{"metadata":\#(metadata),"spec":{}}"#) { try Node(json: &$0) }
+        let open = try readNode(#"{"metadata":\#(metadata),"spec":{}}"#)
         #expect(open.cordonOwner == "run-1", "the name is still to be taken away")
     }
 
     @Test(arguments: [("\"True\"", true), ("\"False\"", false), ("\"Unknown\"", false)])
     func `a node is ready only if its condition says True`(status: String, ready: Bool) throws {
         let json = "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"status\":\(status)}]}}"
-        #expect(try scan(json) { try Node(json: &$0) }.ready == ready)
+        #expect(try readNode(json).ready == ready)
     }
 
     @Test func `a missing unschedulable means schedulable, whatever the taints say`() throws {
         let json = #"{"spec":{"taints":[{"key":"node.kubernetes.io/unschedulable","effect":"NoSchedule"}]}}"#
-        let node = try scan(json) { try Node(json: &$0) }
-        #expect(!node.unschedulable)
-        #expect(node.taints.count == 1)
+        let node = try readNode(json)
+        #expect(!node.unschedulable && node.taints.count == 1)
     }
 
     @Test func `a pod is read with what decides where it may run`() throws {
@@ -90,62 +74,53 @@ struct DecodingTests {
              {"matchFields":[{"key":"metadata.name","operator":"In","values":["n1"]}]}]}}}},
              "status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}}
             """
-        var pod = try scan(json) { try Pod(json: &$0) }
+        var pod = try readPod(json)
         #expect(pod.endsBy == Instant(text: "2026-11-23T07:26:33Z"))
         #expect(pod.securityFault == .hostPath)
         (pod.endsBy, pod.securityFault) = (nil, nil)
-        #expect(
-            pod
-                == Pod(
-                    id: PodID(namespace: "shop", name: "web-1"),
-                    uid: "p1",
-                    labels: ["app": "web"],
-                    node: "n1",
-                    phase: .running,
-                    ready: true,
-                    terminating: true,
-                    owner: OwnerReference(kind: "StatefulSet", name: "web", uid: "s1"),
-                    workload: WorkloadID(kind: "StatefulSet", namespace: "shop", name: "web"),
-                    nodeSelector: ["pool": "a"],
-                    nodeAffinity: [
-                        NodeSelectorTerm(matchExpressions: [.init(key: "zone", operator: .in, values: ["a", "b"])]),
-                        NodeSelectorTerm(matchFields: [.init(key: "metadata.name", operator: .in, values: ["n1"])]),
-                    ],
-                    tolerations: [
-                        Toleration(key: nil, exists: true),
-                        Toleration(key: "k", exists: false, value: "v", effect: .noExecute, lasts: false),
-                        Toleration(key: "d", exists: false, value: "e"),
-                    ],
-                    priority: 1000,
-                    hasEmptyDir: true,
-                    qualityOfService: .bestEffort
-                )
+        let expected = Pod(
+            id: PodID(namespace: "shop", name: "web-1"),
+            uid: "p1",
+            labels: ["app": "web"],
+            node: "n1",
+            phase: .running,
+            ready: true,
+            terminating: true,
+            owner: OwnerReference(kind: "StatefulSet", name: "web", uid: "s1"),
+            workload: WorkloadID(kind: "StatefulSet", namespace: "shop", name: "web"),
+            nodeSelector: ["pool": "a"],
+            nodeAffinity: [
+                NodeSelectorTerm(matchExpressions: [.init(key: "zone", operator: .in, values: ["a", "b"])]),
+                NodeSelectorTerm(matchFields: [.init(key: "metadata.name", operator: .in, values: ["n1"])]),
+            ],
+            tolerations: [
+                Toleration(key: nil, exists: true),
+                Toleration(key: "k", exists: false, value: "v", effect: .noExecute, lasts: false),
+                Toleration(key: "d", exists: false, value: "e"),
+            ],
+            priority: 1000,
+            hasEmptyDir: true,
+            qualityOfService: .bestEffort
         )
+        #expect(pod == expected)
     }
 
-    @Test(
-        arguments: [
-            ("cnpg.io/instanceRole", "primary"), ("k8s.enterprisedb.io/instanceRole", "primary"),
-            ("spilo-role", "master"), ("mysql.oracle.com/cluster-role", "PRIMARY"), ("moco.cybozu.com/role", "primary"),
-            ("kubedb.com/role", "primary"), ("mysql.percona.com/primary", "true"), ("vault-active", "true"),
-        ]
-    )
+    @Test(arguments: [
+        ("cnpg.io/instanceRole", "primary"), ("k8s.enterprisedb.io/instanceRole", "primary"),
+        ("spilo-role", "master"), ("mysql.oracle.com/cluster-role", "PRIMARY"), ("moco.cybozu.com/role", "primary"),
+        ("kubedb.com/role", "primary"), ("mysql.percona.com/primary", "true"), ("vault-active", "true"),
+    ])
     func `a pod leads if its operator says so, and not if it says the opposite`(label: String, word: String) throws {
-        func pod(_ word: String) throws -> Pod {
-            try scan("{\"metadata\":{\"labels\":{\"\(label)\":\"\(word)\"}}}") { try Pod(json: &$0) }
-        }
+        func pod(_ word: String) throws -> Pod { try readPod(object("p", #""labels":{"\#(label)":"\#(word)"}"#)) }
         #expect(try pod(word).leads)
         #expect(try !pod(word == "true" ? "false" : "replica").leads)
     }
 
     @Test func `a mirror pod and a bare pod are told apart`() throws {
         let mirror = #"{"metadata":{"annotations":{"kubernetes.io/config.mirror":"x"}},"spec":{}}"#
-        #expect(try scan(mirror) { try Pod(json: &$0) }.isMirror)
-        let bare = try scan("{\"metadata\":{\"name\":\"b\"},\"spec\":{}}") { try Pod(json: &$0) }
-        #expect(!bare.isMirror)
-        #expect(bare.owner == nil)
-        #expect(bare.workload == nil)
-        #expect(!bare.ready)
+        #expect(try readPod(mirror).isMirror)
+        let bare = try readPod("{\"metadata\":{\"name\":\"b\"},\"spec\":{}}")
+        #expect(!bare.isMirror && bare.owner == nil && bare.workload == nil && !bare.ready)
     }
 
     @Test(arguments: [
@@ -188,10 +163,6 @@ struct BudgetDecodingTests {
         #expect(try budget(spec).rule == rule)
     }
 
-    @Test func `a rule that is neither is an error`() {
-        #expect(throws: JSONError.self) { try budget("{\"minAvailable\":\"half\"}") }
-    }
-
     @Test func `an empty selector selects everything in v1, and nothing in v1beta1`() throws {
         #expect(try budget("{\"selector\":{}}").selector == LabelSelector())
         #expect(try budget("{\"selector\":{}}", isBeta: true).selector == nil)
@@ -205,35 +176,23 @@ struct BudgetDecodingTests {
         #expect(try budget("{}").unhealthyPodEviction == .ifHealthyBudget)
     }
 
-    private static let counts = "\"disruptionsAllowed\":1,\"currentHealthy\":3,\"desiredHealthy\":2,\"expectedPods\":3"
+    private static func seen(_ status: String, _ reason: String) -> String {
+        #""observedGeneration":2,"conditions":[{"type":"DisruptionAllowed","status":"\#(status)","reason":"\#(reason)"}]"#
+    }
 
     @Test(arguments: [
-        ("\"observedGeneration\":2", true), ("\"observedGeneration\":1", false), ("\"other\":0", false),
-        (
-            "\"observedGeneration\":2,\"conditions\":[{\"type\":\"DisruptionAllowed\",\"status\":\"True\",\"reason\":\"SufficientPods\"}]",
-            true
-        ),
-        (
-            "\"observedGeneration\":2,\"conditions\":[{\"type\":\"DisruptionAllowed\",\"status\":\"False\",\"reason\":\"SyncFailed\"}]",
-            false
-        ),
+        (#""observedGeneration":2"#, true), (#""observedGeneration":1"#, false), (#""other":0"#, false),
+        (seen("True", "SufficientPods"), true), (seen("False", "SyncFailed"), false),
     ])
     func `a status counts only if the controller has seen the budget as it stands`(more: String, current: Bool) throws {
-        let status = try budget("{}", status: "{\(Self.counts),\(more)}").status
-        let expected = DisruptionBudget.Status(
-            disruptionsAllowed: 1,
-            currentHealthy: 3,
-            desiredHealthy: 2,
-            expectedPods: 3,
-            isCurrent: current
-        )
-        #expect(status == expected)
+        let counts = #""disruptionsAllowed":1,"currentHealthy":3,"desiredHealthy":2,"expectedPods":4"#
+        let status = try #require(try budget("{}", status: "{\(counts),\(more)}").status)
+        #expect(status.disruptionsAllowed == 1 && status.currentHealthy == 3 && status.desiredHealthy == 2)
+        #expect(status.expectedPods == 4 && status.isCurrent == current)
     }
 
     @Test func `a budget without a status has none`() throws {
         #expect(try budget("{}").status == nil)
-        #expect(
-            try scan("{\"metadata\":{},\"spec\":{}}") { try DisruptionBudget(json: &$0, isBeta: false) }.status == nil
-        )
+        #expect(try scan(object("b", spec: "")) { try DisruptionBudget(json: &$0, isBeta: false) }.status == nil)
     }
 }

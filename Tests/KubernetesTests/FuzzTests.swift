@@ -9,18 +9,13 @@ import Testing
 struct FuzzTests {
     /// Objects of real snapshots, small enough to be damaged thousands of times.
     private static func seeds() throws -> [[UInt8]] {
-        let folder = testFolder.appendingPathComponent("Snapshots/three-nodes")
-        var seeds: [[UInt8]] = []
-        for name in ["nodes", "pods", "pdbs", "replicasets", "jobs", "deployments"] {
-            let file = folder.appendingPathComponent("\(name).json")
-            let list = try #require(
-                try JSONSerialization.jsonObject(with: Data(contentsOf: file)) as? [String: Any]
-            )
-            let items = try #require(list["items"] as? [Any])
+        try ["nodes", "pods", "pdbs", "replicasets", "jobs", "deployments"].map { name in
+            let data = try Data(contentsOf: testFolder.appendingPathComponent("Snapshots/three-nodes/\(name).json"))
+            let list = try JSONSerialization.jsonObject(with: data) as? [String: Any]
+            let items = try #require(list?["items"] as? [Any])
             let kept: [String: Any] = ["kind": "List", "items": Array(items.prefix(2))]
-            seeds.append(Array(try JSONSerialization.data(withJSONObject: kept, options: .sortedKeys)))
-        }
-        return seeds + [Array(Self.special.utf8)]
+            return [UInt8](try JSONSerialization.data(withJSONObject: kept, options: .sortedKeys))
+        } + [Array(special.utf8)]
     }
 
     private static let special = """

@@ -7,40 +7,30 @@ import Testing
 
 /// How fast the API is asked.
 struct PacerTests {
-    private func waits(
-        _ pacer: RequestPacer,
-        _ time: LeapTime,
-        _ count: Int,
-        isUrgent: Bool = false
-    ) async throws
-        -> [Duration]
-    {
+    private let time = LeapTime()
+
+    private func waits(_ pacer: RequestPacer, _ count: Int, isUrgent: Bool = false) async throws -> [Duration] {
         let before = time.waits.count
         for _ in 0..<count { try await pacer.awaitTurn(isUrgent: isUrgent) }
         return Array(time.waits.dropFirst(before))
     }
 
     @Test func `a burst goes at once, then the rate holds, and a pause gives the burst back`() async throws {
-        let time = LeapTime()
         let pacer = RequestPacer(RequestRate(perSecond: 10, burst: 3), time: time)
-        #expect(try await waits(pacer, time, 3).isEmpty)
-        #expect(try await waits(pacer, time, 4) == Array(repeating: .milliseconds(100), count: 4))
+        #expect(try await waits(pacer, 3).isEmpty)
+        #expect(try await waits(pacer, 4) == Array(repeating: .milliseconds(100), count: 4))
         try await time.sleep(until: time.now + .seconds(60))
-        #expect(try await waits(pacer, time, 4) == [.milliseconds(100)])
+        #expect(try await waits(pacer, 4) == [.milliseconds(100)])
     }
 
     @Test func `what keeps the lease never waits, and counts`() async throws {
-        let time = LeapTime()
         let pacer = RequestPacer(RequestRate(perSecond: 10, burst: 1), time: time)
-        #expect(try await waits(pacer, time, 6, isUrgent: true).isEmpty)
-        #expect(try await waits(pacer, time, 1) == [.milliseconds(600)])
+        #expect(try await waits(pacer, 6, isUrgent: true).isEmpty)
+        #expect(try await waits(pacer, 1) == [.milliseconds(600)])
     }
 
     @Test func `the requests for the lease are the urgent ones`() async throws {
-        let time = LeapTime()
-        let script = [
-            "GET /api/v1/nodes/a": Array(repeating: StubAnswer.json("{\"metadata\":{\"name\":\"a\"}}"), count: 3)
-        ]
+        let script: Script = ["GET /api/v1/nodes/a": [.json(object("a"))]]
         try await StubAPI.withClient(script, time: time, rate: RequestRate(perSecond: 1, burst: 2)) { client, _ in
             // Connecting has taken both.
             let before = time.waits.count

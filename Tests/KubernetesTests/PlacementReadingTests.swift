@@ -1,15 +1,12 @@
 import ClusterModel
 import Testing
 
-@testable import Kubernetes
-
 /// What of a pod decides where it may stand beside others.
 struct PlacementReadingTests {
     private func pod(_ spec: String, labels: String = "{}", status: String = "{}") throws -> Pod {
-        let json = """
-            {"metadata":{"namespace":"a","name":"p","labels":\(labels)},"spec":{\(spec)},"status":\(status)}
-            """
-        return try scan(json) { try Pod(json: &$0) }
+        try readPod(
+            #"{"metadata":{"namespace":"a","name":"p","labels":\#(labels)},"spec":{\#(spec)},"status":\#(status)}"#
+        )
     }
 
     private func terms(_ kind: String, _ terms: String) throws -> Pod {
@@ -22,67 +19,52 @@ struct PlacementReadingTests {
     }
 
     private static let web = LabelSelector(matchLabels: ["app": "web"])
-    private static let everyone = LabelSelector()
+    private static let ofWeb = #""labelSelector":{"matchLabels":{"app":"web"}}"#
 
-    @Test(
-        arguments: [
-            (#""labelSelector":{"matchLabels":{"app":"web"}}"#, web, ["a"], nil),
-            (#""labelSelector":{"matchLabels":{"app":"web"}},"namespaces":["b","c"]"#, web, ["b", "c"], nil),
-            (#""labelSelector":{"matchLabels":{"app":"web"}},"namespaceSelector":{}"#, web, [], everyone),
-            (#""labelSelector":{"matchLabels":{"app":"web"}},"namespaceSelector":null"#, web, ["a"], nil),
-            (#""labelSelector":null"#, nil, ["a"], nil), (#""labelSelector":{}"#, everyone, ["a"], nil),
-            (#""namespaces":["b"],"namespaceSelector":{"matchLabels":{"app":"web"}}"#, nil, ["b"], web),
-        ] as [(String, LabelSelector?, [String], LabelSelector?)]
-    )
-    func `terms on pods mean the pod's own namespace where they name none`(
-        term: String,
-        selector: LabelSelector?,
-        namespaces: [String],
-        namespaceSelector: LabelSelector?
-    ) throws {
-        let expected = PodAffinityTerm(
-            selector: selector,
-            namespaces: namespaces,
-            namespaceSelector: namespaceSelector,
-            topologyKey: "zone"
-        )
+    private static func term(
+        _ pods: LabelSelector?,
+        _ namespaces: [String],
+        or: LabelSelector? = nil
+    ) -> PodAffinityTerm {
+        PodAffinityTerm(selector: pods, namespaces: namespaces, namespaceSelector: or, topologyKey: "zone")
+    }
+
+    @Test(arguments: [
+        (ofWeb, term(web, ["a"])), (ofWeb + #","namespaces":["b","c"]"#, term(web, ["b", "c"])),
+        (ofWeb + #","namespaceSelector":{}"#, term(web, [], or: LabelSelector())),
+        (ofWeb + #","namespaceSelector":null"#, term(web, ["a"])),
+        (#""labelSelector":null"#, term(nil, ["a"])), (#""labelSelector":{}"#, term(LabelSelector(), ["a"])),
+        (#""namespaces":["b"],"namespaceSelector":{"matchLabels":{"app":"web"}}"#, term(nil, ["b"], or: web)),
+    ])
+    func `terms mean the pod's own namespace where they name none`(term: String, expected: PodAffinityTerm) throws {
         let json = "{\(term),\"topologyKey\":\"zone\"}"
         #expect(try terms("podAffinity", json).podAffinity == [expected])
         #expect(try terms("podAntiAffinity", json + "," + json).podAntiAffinity == [expected, expected])
         #expect(try terms("podAntiAffinity", json).podAffinity == [])
     }
 
-    private func spread(_ constraint: String, labels: String = #"{"app":"web","hash":"7"}"#) throws -> [TopologySpread]
-    {
-        try pod("\"topologySpreadConstraints\":[{\"topologyKey\":\"zone\",\(constraint)}]", labels: labels)
-            .topologySpread
+    private func spread(_ constraint: String) throws -> [TopologySpread] {
+        let spec = #""topologySpreadConstraints":[{"topologyKey":"zone",\#(constraint)}]"#
+        return try pod(spec, labels: #"{"app":"web","hash":"7"}"#).topologySpread
     }
 
     @Test func `only constraints that forbid are kept`() throws {
         #expect(try spread(#""whenUnsatisfiable":"ScheduleAnyway","maxSkew":1"#) == [])
         let plain = TopologySpread(maxSkew: 2, topologyKey: "zone", selector: Self.web)
-        let selector = #""labelSelector":{"matchLabels":{"app":"web"}}"#
-        #expect(try spread(#""whenUnsatisfiable":"DoNotSchedule","maxSkew":2,"# + selector) == [plain])
+        #expect(try spread(#""whenUnsatisfiable":"DoNotSchedule","maxSkew":2,"# + Self.ofWeb) == [plain])
         var full = plain
-        full.minDomains = 3
-        full.nodeAffinityPolicy = .ignore
-        full.nodeTaintsPolicy = .honor
+        (full.minDomains, full.nodeAffinityPolicy, full.nodeTaintsPolicy) = (3, .ignore, .honor)
         let policies = #""minDomains":3,"nodeAffinityPolicy":"Ignore","nodeTaintsPolicy":"Honor","maxSkew":2,"#
-        #expect(try spread(policies + selector) == [full])
+        #expect(try spread(policies + Self.ofWeb) == [full])
     }
 
     @Test(arguments: [
         (#"["hash"]"#, [LabelSelector.Requirement(key: "hash", operator: .in, values: ["7"])]),
         (#"["nosuch"]"#, []), (#"["app"]"#, []),
     ])
-    func `matchLabelKeys narrow the selector to the pod's own values`(
-        keys: String,
-        added: [LabelSelector.Requirement]
-    ) throws {
-        let json = #""maxSkew":1,"labelSelector":{"matchLabels":{"app":"web"}},"matchLabelKeys":"# + keys
-        #expect(
-            try spread(json).map(\.selector) == [LabelSelector(matchLabels: ["app": "web"], matchExpressions: added)]
-        )
+    func `matchLabelKeys add the pod's own values`(keys: String, added: [LabelSelector.Requirement]) throws {
+        let found = try spread(#""maxSkew":1,\#(Self.ofWeb),"matchLabelKeys":\#(keys)"#).map(\.selector)
+        #expect(found == [LabelSelector(matchLabels: ["app": "web"], matchExpressions: added)])
     }
 
     @Test func `keys that the API server has merged already are not merged again`() throws {
@@ -100,11 +82,9 @@ struct PlacementReadingTests {
             "initContainers":[{"ports":[{"hostPort":7}]},
             {"restartPolicy":"Always","ports":[{"hostPort":9,"hostIP":"10.0.0.1"}]}]
             """
-        #expect(
-            try pod(spec).hostPorts == [HostPort(port: 53, protocol: "UDP"), HostPort(port: 9, address: "10.0.0.1")]
-        )
-        let inHostNetwork = try pod(spec + ",\"hostNetwork\":true").hostPorts
-        #expect(inHostNetwork.map(\.port) == [80, 53, 9])
+        let ports = [HostPort(port: 53, protocol: "UDP"), HostPort(port: 9, address: "10.0.0.1")]
+        #expect(try pod(spec).hostPorts == ports)
+        #expect(try pod(spec + ",\"hostNetwork\":true").hostPorts.map(\.port) == [80, 53, 9])
     }
 
     @Test func `claims are named, those of ephemeral volumes after pod and volume`() throws {
@@ -123,11 +103,7 @@ struct PlacementReadingTests {
         (#"{"resources":{"limits":{"cpu":"1","memory":"1Gi"}}}"#, "{}", .guaranteed),
         (#"{"resources":{"limits":{"cpu":"1","memory":"1Gi"},"requests":{"cpu":"500m"}}}"#, "{}", .burstable),
     ])
-    func `the quality of service is the status's, or is worked out`(
-        container: String,
-        status: String,
-        quality: Pod.QualityOfService
-    ) throws {
+    func `QoS is stated or worked out`(container: String, status: String, quality: Pod.QualityOfService) throws {
         #expect(try pod("\"containers\":[\(container)]", status: status).qualityOfService == quality)
     }
 }

@@ -8,11 +8,10 @@ import Testing
 /// However people keep and send what kubectl has written, it gives the same cluster.
 struct SnapshotFormTests {
     private static let file = testFolder.appendingPathComponent("Snapshots/three-nodes.json")
+    private let folder = ScratchFolder()
 
     /// What stands in the file.
-    enum Content: CaseIterable, Sendable {
-        case list, array, lines, watch, untyped, yaml, documents
-    }
+    enum Content: CaseIterable, Sendable { case list, array, lines, watch, untyped, yaml, documents }
 
     private static func items() throws -> [[String: Any]] {
         let list = try JSONSerialization.jsonObject(with: Data(contentsOf: file)) as? [String: Any]
@@ -96,45 +95,26 @@ struct SnapshotFormTests {
     }
 
     @Test(arguments: Thoroughness.cases(3, among: Content.allCases))
-    func `every form gives the same cluster, however it is packed`(content: Content) async throws {
+    func `every form gives the same cluster, however it is packed`(content: Content) throws {
         let whole = try SnapshotReader.read(paths: [Self.file.path])
         let text = try Self.text(content)
         for seed in 1...UInt64(Thoroughness.cases(6, of: 60)) {
             var random = SplitMix(seed: seed)
             let bytes = try Self.packed(text, content, &random)
-            try await ScratchFolder.use { folder in
-                let path = folder.path("snapshot")
-                try Data(bytes).write(to: URL(fileURLWithPath: path))
-                #expect(try SnapshotReader.read(paths: [path]) == whole, "seed \(seed)")
-            }
+            #expect(try SnapshotReader.read(paths: [folder.write("snapshot", bytes)]) == whole, "seed \(seed)")
         }
     }
 
-    @Test func `folders are read to the bottom, but for the files of other programs`() async throws {
-        let whole = try SnapshotReader.read(paths: [Self.file.path])
-        try await ScratchFolder.use { folder in
-            for (place, item) in try Self.items().enumerated() {
-                let name = "namespaces/n\(place % 3)/\(place).\(place % 2 == 0 ? "json" : "yaml")"
-                let path = URL(fileURLWithPath: folder.path(name))
-                let parent = path.deletingLastPathComponent()
-                try FileManager.default.createDirectory(at: parent, withIntermediateDirectories: true)
-                let text = place % 2 == 0 ? try Self.json(item) : try Self.yaml(item, 0)
-                try Data(text.utf8).write(to: path)
-            }
-            for name in ["._0.json", "pods.log", ".git.yaml"] { _ = try folder.write(name, "no objects") }
-            #expect(try SnapshotReader.read(paths: [folder.url.path]) == whole)
+    @Test func `folders are read to the bottom, but for the files of other programs`() throws {
+        for (place, item) in try Self.items().enumerated() {
+            let (ending, text) = place % 2 == 0 ? ("json", try Self.json(item)) : ("yaml", try Self.yaml(item, 0))
+            try folder.write("namespaces/n\(place % 3)/\(place).\(ending)", text)
         }
+        for name in ["._0.json", "pods.log", ".git.yaml"] { try folder.write(name, "no objects") }
+        #expect(try SnapshotReader.read(paths: [folder.url.path]) == SnapshotReader.read(paths: [Self.file.path]))
     }
 
-    @Test func `a dump that was printed has logs between its lists`() async throws {
-        let node = #"{"kind":"Node","metadata":{"name":"n1"}}"#
-        let log =
-            "==== START logs for container c of pod a/p ====\n{\"not\": an object}\n==== END logs for container c ===="
-        let cluster = try await snapshot("\(node)\n\(log)\n\(log)\n{\"kind\":\"PodList\",\"items\":[]}\n\(log)")
-        #expect(cluster.nodes.map(\.name) == ["n1"])
-    }
-
-    @Test func `plain words of YAML are read as kubectl means them`() async throws {
+    @Test func `plain words of YAML are read as kubectl means them`() throws {
         let text = """
             # taken on Monday
             - apiVersion: v1
@@ -144,55 +124,23 @@ struct SnapshotFormTests {
             - kind: PodList
               items: []
             """
-        let node = try #require(try await snapshot(text).nodes.first)
+        let node = try #require(try folder.snapshot(text).nodes.first)
         #expect(node.labels == ["on": "yes", "version": "1.30", "none": ""])
         #expect(node.unschedulable)
     }
 
-    @Test(arguments: [
-        ("<html>Sign in</html>", "is a web page"), ("PK\u{3}\u{4}", "no sound zip archive"),
-        ("NAME   STATUS\ncp-1   Ready", "is a table"), ("Name:       cp-1\nRoles:", "kubectl describe"),
-        ("cp-1   Ready", "holds no Kubernetes objects"), (#"{"kind":"Table","rows":[]}"#, "is a table"),
-        (#"{"kind":"Status","message":"nodes is forbidden"}"#, "what the API server answered: nodes is forbidden"),
-        ("kind: Node\nmetadata: [", "unexpected YAML at line 3"), ("kind: a\nkind: b", "kind is there twice"),
-        (#"{"type":"DELETED","object":{"kind":"Node","metadata":{"name":"n1"}}}"#, "take a list instead"),
-        ("[1]", "holds no Kubernetes objects"), (#"{"items":[{"a":1}]}"#, "holds no Kubernetes objects"),
-    ])
-    func `what is no snapshot is told in one line`(text: String, why: String) async throws {
-        let error = await #expect(throws: SnapshotError.self) { try await snapshot(text) }
-        let line = error?.description ?? ""
-        #expect(line.contains(why) && !line.contains("\n"), "\(line)")
-    }
-
-    @Test func `anchors cannot make a file grow without end`() async throws {
-        let lines = (1...30).map { "a\($0): &a\($0) [*a\($0 - 1), *a\($0 - 1)]" }
-        let text = "kind: Node\na0: &a0 [x, x, x, x]\n" + lines.joined(separator: "\n")
-        let error = await #expect(throws: SnapshotError.self) { try await snapshot(text) }
-        #expect(error?.description.contains("grow too large") == true)
-    }
-
-    @Test func `a zip archive with a password is told as such`() async throws {
+    @Test func `a zip archive with a password is told as such`() throws {
         var bytes = try ZipFile.zip([("a.json", Array("{}".utf8))])
         let directory = try #require(bytes.indices.first { bytes[$0...].starts(with: [0x50, 0x4B, 1, 2]) })
         bytes[directory + 8] = 1
-        try await ScratchFolder.use { folder in
-            let path = folder.path("snapshot.zip")
-            try Data(bytes).write(to: URL(fileURLWithPath: path))
-            #expect(throws: SnapshotError.format(.zip, file: path)) { try SnapshotReader.read(paths: [path]) }
-        }
+        #expect(try folder.refusal(of: bytes) == SnapshotError.format(.zip, file: "FILE").description)
     }
 
-    @Test func `archives that are cut off are refused`() async throws {
+    @Test func `archives that are cut off are refused`() throws {
         let bytes = Self.tar([("a.json", Array(repeating: 32, count: 2000))])
-        for packed in [
-            bytes.dropLast(2500), try Gzip.pack(bytes).dropLast(9), try ZipFile.zip([("a.json", bytes)]).dropLast(1),
-        ] {
-            try await ScratchFolder.use { folder in
-                let path = folder.path("snapshot")
-                try Data(packed).write(to: URL(fileURLWithPath: path))
-                let error = #expect(throws: SnapshotError.self) { try SnapshotReader.read(paths: [path]) }
-                #expect(error?.description.contains("is cut off") == true)
-            }
+        let (gzip, zip) = (try Gzip.pack(bytes), try ZipFile.zip([("a.json", bytes)]))
+        for cut in [bytes.dropLast(2500), gzip.dropLast(9), zip.dropLast(1)] {
+            #expect(try folder.refusal(of: cut).contains("is cut off"))
         }
     }
 }

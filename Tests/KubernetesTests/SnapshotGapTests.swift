@@ -6,10 +6,11 @@ import Testing
 
 /// What a snapshot does not say is neither "nothing" nor bad news.
 struct SnapshotGapTests {
-    private static let folder = testFolder.appendingPathComponent("Snapshots/gaps")
+    private static let gaps = testFolder.appendingPathComponent("Snapshots/gaps")
+    private let folder = ScratchFolder()
 
     private static func read(_ name: String) throws -> Cluster {
-        try SnapshotReader.read(paths: [folder.appendingPathComponent(name).path])
+        try SnapshotReader.read(paths: [gaps.appendingPathComponent(name).path])
     }
 
     @Test(arguments: [("whole.json", false), ("part.json", true), ("dump.txt", true), ("page.json", true)])
@@ -29,17 +30,11 @@ struct SnapshotGapTests {
         "Cluster info dumped to standard output", "kim@desk:~$ ", "```",
         "Error from server (Forbidden): poddisruptionbudgets.policy is forbidden: User \"kim\" cannot list them",
     ])
-    func `what a terminal has shown behind the objects is no part of them`(line: String) async throws {
-        let whole = try Self.read("whole.json")
-        try await ScratchFolder.use { folder in
-            let path = folder.path("snapshot.json")
-            let text = try String(contentsOf: Self.folder.appendingPathComponent("whole.json"), encoding: .utf8)
-            try Data((text + "\n" + line + "\n").utf8).write(to: URL(fileURLWithPath: path))
-            let cluster = try SnapshotReader.read(paths: [path])
-            #expect(cluster.pods == whole.pods)
-            let isRefused = cluster.notes.contains(.notPermitted(kind: "poddisruptionbudgets"))
-            #expect(isRefused == line.contains("Forbidden"))
-        }
+    func `what a terminal has shown behind the objects is no part of them`(line: String) throws {
+        let text = try String(contentsOf: Self.gaps.appendingPathComponent("whole.json"), encoding: .utf8)
+        let cluster = try folder.snapshot(text + "\n" + line + "\n")
+        #expect(try cluster.pods == Self.read("whole.json").pods)
+        #expect(cluster.notes.contains(.notPermitted(kind: "poddisruptionbudgets")) == line.contains("Forbidden"))
     }
 
     @Test func `a stream without an end and without objects is given up at once`() throws {

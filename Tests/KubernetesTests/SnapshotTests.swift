@@ -6,22 +6,20 @@ import Testing
 
 struct SnapshotTests {
     private static let file = testFolder.appendingPathComponent("Snapshots/three-nodes.json").path
-    private static let folder = testFolder.appendingPathComponent("Snapshots/three-nodes").path
+    private static let lists = testFolder.appendingPathComponent("Snapshots/three-nodes").path
+    private static let node = #"{"apiVersion":"v1","kind":"Node","metadata":{"name":"n1"}}"#
+    private let folder = ScratchFolder()
 
-    @Test func `one list, a folder of lists and the files by name give the same cluster`() throws {
+    @Test func `one list, a folder of lists, the files by name and standard input give the same cluster`() throws {
         let whole = try SnapshotReader.read(paths: [Self.file])
-        #expect(try SnapshotReader.read(paths: [Self.folder]) == whole)
-        let names = try FileManager.default.contentsOfDirectory(atPath: Self.folder).sorted()
-        #expect(try SnapshotReader.read(paths: names.map { Self.folder + "/" + $0 }) == whole)
-        #expect(try SnapshotReader.read(paths: [Self.file, Self.folder]) == whole)
-        #expect(whole.nodes.map(\.name) == ["cp-1", "node-001", "node-019"])
-        #expect(whole.pods.count == 34)
-        #expect(whole.budgets.count == 6)
-    }
-
-    @Test func `standard input is read too`() throws {
+        #expect(try SnapshotReader.read(paths: [Self.lists]) == whole)
+        let names = try FileManager.default.contentsOfDirectory(atPath: Self.lists).sorted()
+        #expect(try SnapshotReader.read(paths: names.map { Self.lists + "/" + $0 }) == whole)
+        #expect(try SnapshotReader.read(paths: [Self.file, Self.lists]) == whole)
         let input = try #require(FileHandle(forReadingAtPath: Self.file))
-        #expect(try SnapshotReader.read(paths: ["-"], standardInput: input) == SnapshotReader.read(paths: [Self.file]))
+        #expect(try SnapshotReader.read(paths: ["-"], standardInput: input) == whole)
+        #expect(whole.nodes.map(\.name) == ["cp-1", "node-001", "node-019"])
+        #expect(whole.pods.count == 34 && whole.budgets.count == 6)
     }
 
     @Test func `pods belong to what owns their controller`() throws {
@@ -37,111 +35,55 @@ struct SnapshotTests {
         expected.jobFailures = JobFailures(limit: 6, count: 0)
         expected.owner = OwnerReference(kind: "CronJob", name: "cleanup", uid: "")
         #expect(cluster.workloads[job] == expected)
-        let etcd = try #require(cluster.pod(PodID(namespace: "kube-system", name: "etcd-cp-1")))
-        #expect(etcd.isMirror)
-    }
-
-    private static let node = #"{"apiVersion":"v1","kind":"Node","metadata":{"name":"n1"}}"#
-    private static func pod(_ owner: String, labels: String = "{}") -> String {
-        """
-        {"kind":"Pod","apiVersion":"v1","metadata":{"namespace":"a","name":"p","labels":\(labels),
-        "ownerReferences":[{"controller":true,\(owner)}]}}
-        """
-    }
-
-    private func read(_ texts: String...) async throws -> Cluster {
-        try await ScratchFolder.use { folder in
-            let paths = try texts.enumerated().map { try folder.write("\($0).json", $1) }
-            return try SnapshotReader.read(paths: paths)
-        }
+        #expect(cluster.pod(PodID(namespace: "kube-system", name: "etcd-cp-1"))?.isMirror == true)
     }
 
     @Test(arguments: [
-        (#""kind":"ReplicaSet","name":"web-77""#, #"{"pod-template-hash":"77"}"#, "Deployment a/web"),
-        (#""kind":"ReplicaSet","name":"web-77""#, "{}", "ReplicaSet a/web-77"),
-        (#""kind":"Rollout","name":"r""#, "{}", "Rollout a/r"),
+        (owner("ReplicaSet", "web-77") + #","labels":{"pod-template-hash":"77"}"#, "Deployment a/web"),
+        (owner("ReplicaSet", "web-77"), "ReplicaSet a/web-77"), (owner("Rollout", "r"), "Rollout a/r"),
     ])
-    func `the owner of a controller that is not listed`(owner: String, labels: String, workload: String) async throws {
-        let cluster = try await read(Self.node, Self.pod(owner, labels: labels))
+    func `the owner of a controller that is not listed`(metadata: String, workload: String) throws {
+        let cluster = try folder.snapshot(Self.node, object("p", kind: "Pod", metadata))
         #expect(cluster.pods.first?.workload?.description == workload)
     }
 
-    @Test func `the ReplicaSet of an Argo Rollout says how many pods are wanted`() async throws {
-        let owner = #""ownerReferences":[{"controller":true,"kind":"Rollout","name":"web"}]"#
-        let set = """
-            {"apiVersion":"apps/v1","kind":"ReplicaSet","metadata":{"namespace":"a","name":"web-77",\(owner)},
-            "spec":{"replicas":3}}
-            """
-        let cluster = try await read(Self.node, set, Self.pod(#""kind":"ReplicaSet","name":"web-77""#, labels: "{}"))
+    @Test func `the ReplicaSet of an Argo Rollout says how many pods are wanted`() throws {
+        let set = object("web-77", kind: "ReplicaSet", owner("Rollout", "web"), spec: #""replicas":3"#)
+        let cluster = try folder.snapshot(Self.node, set, object("p", kind: "Pod", owner("ReplicaSet", "web-77")))
         let workload = try #require(cluster.pods.first?.workload)
         #expect(workload.keepsReplicas && cluster.workloads[workload]?.replicas == 3)
     }
 
-    @Test func `documents may follow one another, and other kinds are passed over`() async throws {
-        let others = #"{"kind":"ConfigMapList","items":[{"metadata":{}}]} {"kind":"Secret","data":{"items":"x"}}"#
-        let foreign = #"{"apiVersion":"longhorn.io/v1beta2","kind":"Node","metadata":{"name":"not-a-machine"}}"#
-        let cluster = try await read(Self.node + "\n" + others + foreign + #"{"items":[],"kind":"PodList"}"#)
-        #expect(cluster.nodes.map(\.name) == ["n1"])
-        #expect(cluster.pods.isEmpty)
-    }
-
-    @Test func `items have the kind of their list, wherever it stands`() async throws {
-        let items = #"[{"metadata":{"namespace":"a","name":"p"}}]"#
-        for list in [
-            #"{"items":\#(items),"kind":"PodList"}"#, #"{"kind":"PodList","apiVersion":"v1","items":\#(items)}"#,
-        ] {
-            #expect(try await read(Self.node, list).pods.map(\.id.name) == ["p"])
-        }
-    }
+    private static let items = #""items":[{"metadata":{"name":"p"}}]"#
+    private static let pods = #"{"kind":"PodList","apiVersion":"v1",\#(items)}"#
+    private static let log =
+        "==== START logs for container c of pod a/p ====\n{\"not\": an object}\n==== END logs for container c ===="
 
     @Test(arguments: [
-        ("", SnapshotError.empty(file: "0.json")), (" \n", .empty(file: "0.json")),
-        ("apiVersion: v1", .notObjects(file: "0.json")), ("[1]", .notObjects(file: "0.json")),
-        ("{\"a\":1}", .notObjects(file: "0.json")),
-        (
-            "{\"kind\":\"NodeList\",\n\"items\":[{\"me",
-            .broken(file: "0.json", why: "a Node: truncated JSON at line 2 column 14")
-        ),
-        ("{\"kind\":\"PodList\",\"items\":[]}", .lacks(kind: "Node", file: "0.json")),
-        (SnapshotTests.node, .lacks(kind: "Pod", file: "0.json")),
-        (
-            "{\"kind\":\"NodeList\",\"items\":[]}{\"kind\":\"PodList\",\"items\":[]}",
-            .lacks(kind: "Node", file: "0.json")
-        ),
-        (
-            SnapshotTests.node
-                + ["a", "b"].map {
-                    "{\"kind\":\"Namespace\",\"metadata\":{\"name\":\"kube-system\",\"uid\":\"\($0)\"}}"
-                }.joined() + "{\"kind\":\"PodList\",\"items\":[]}",
-            .severalClusters(file: "0.json")
-        ),
+        [node, pods], [node, #"{\#(items),"kind":"PodList"}"#], [node + pods + #"{"kind":"List","items":null}"#],
+        ["\u{FEFF}" + #"{"kind":"List","items":[\#(node),{"kind":"List","items":[\#(pods)]}]}"#],
+        [
+            node + "\n"
+                + #"{"kind":"ConfigMapList","items":[{"metadata":{}}]} {"kind":"Secret","data":{"items":"x"}}\#(pods)"#
+        ],
+        [node + #"{"apiVersion":"longhorn.io/v1beta2","kind":"Node","metadata":{"name":"not-a-machine"}}"# + pods],
+        // A dump that was printed has logs between its lists.
+        ["\(node)\n\(log)\n\(log)\n\(pods)\n\(log)"],
     ])
-    func `what is wrong with a file is one line`(text: String, expected: SnapshotError) async throws {
-        try await ScratchFolder.use { folder in
-            let path = try folder.write("0.json", text)
-            let error = try #require(throws: SnapshotError.self) { try SnapshotReader.read(paths: [path]) }
-            #expect(error.description.replacing(path, with: "0.json") == expected.description)
-            #expect(!error.description.contains("\n"))
-        }
+    func `packing does not matter, and other kinds are passed over`(files: [String]) throws {
+        let cluster = try SnapshotReader.read(paths: files.enumerated().map { try folder.write("\($0).json", $1) })
+        #expect(cluster.nodes.map(\.name) == ["n1"] && cluster.pods.map(\.id.description) == ["default/p"])
     }
 
-    @Test func `a folder's files that hold no Kubernetes objects are passed over and named`() async throws {
-        try await ScratchFolder.use { folder in
-            let meta = try folder.write("meta.json", #"{"seed":1}"#)
-            _ = try folder.write("objects.json", Self.node + #"{"kind":"PodList","items":[]}"#)
-            let cluster = try SnapshotReader.read(paths: [folder.url.path])
-            #expect(cluster.nodes.map(\.name) == ["n1"])
-            #expect(cluster.notes.contains(.foreignFile(meta)))
-        }
-    }
-
-    @Test func `missing files and empty folders are named`() async throws {
-        #expect(throws: SnapshotError.missing(file: "/nosuch.json")) {
-            try SnapshotReader.read(paths: ["/nosuch.json"])
-        }
-        try await ScratchFolder.use { folder in
-            let path = folder.url.path
-            #expect(throws: SnapshotError.emptyFolder(path)) { try SnapshotReader.read(paths: [path]) }
-        }
+    @Test func `a missing file, an empty folder and files without Kubernetes objects are named`() throws {
+        let path = folder.url.path
+        #expect(throws: SnapshotError.missing(file: path)) { try SnapshotReader.read(paths: [path]) }
+        try FileManager.default.createDirectory(at: folder.url, withIntermediateDirectories: true)
+        #expect(throws: SnapshotError.emptyFolder(path)) { try SnapshotReader.read(paths: [path]) }
+        let meta = try folder.write("meta.json", #"{"seed":1}"#)
+        try folder.write("objects.json", Self.node + #"{"items":[],"kind":"PodList"}"#)
+        let cluster = try SnapshotReader.read(paths: [path])
+        #expect(cluster.nodes.map(\.name) == ["n1"] && cluster.pods.isEmpty)
+        #expect(cluster.notes.contains(.foreignFile(meta)))
     }
 }

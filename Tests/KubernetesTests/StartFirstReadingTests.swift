@@ -7,60 +7,32 @@ import Testing
 
 /// Which single pods may start elsewhere before they end here.
 struct StartFirstReadingTests {
-    private static let asks = #""evenkeel.io/move":"start-first""#
-    private static let refuses = #""evenkeel.io/move":"stop-first""#
+    private static let asks = #""annotations":{"evenkeel.io/move":"start-first"}"#
+    private static let tracked = #""argocd.argoproj.io/tracking-id":"a:apps/Deployment:a/solo""#
 
-    /// The pod of a Deployment with one replica, as a client of this policy reads it.
-    private func pod(
-        _ annotations: String = "",
-        marks: String? = nil,
-        deployment: String = "",
-        pod: String = "",
-        byPolicy: Bool = false
-    ) throws -> Pod {
-        var collector = ObjectCollector()
-        collector.owners.startsFirst = byPolicy
-        let objects = [
-            """
-            {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"namespace":"shop","name":"solo",\
-            \(marks ?? "\"annotations\":{\(annotations)}")},"spec":{"selector":{}\(deployment)}}
-            """,
-            """
-            {"apiVersion":"apps/v1","kind":"ReplicaSet","metadata":{"namespace":"shop","name":"solo-5d4f",\
-            "ownerReferences":[{"kind":"Deployment","name":"solo","controller":true}]},"spec":{"replicas":1}}
-            """,
-            """
-            {"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"shop","name":"solo-5d4f-x","uid":"u1",\
-            "labels":{"app":"solo"},"ownerReferences":[{"kind":"ReplicaSet","name":"solo-5d4f","controller":true}]},\
-            "spec":{"nodeName":"n1","containers":[{"name":"c","image":"i"\(pod.hasPrefix(",\"ports") ? pod : "")}]\
-            \(pod.hasPrefix(",\"ports") ? "" : pod)}}
-            """,
-        ]
-        for object in objects {
-            try scan(object) { cursor in
-                let type = try #require(try ObjectType(ofObjectAt: cursor))
-                try collector.read(type, &cursor, SharedParts())
-            }
-        }
-        return try #require(collector.cluster().pods.first)
+    /// Of the pod of a Deployment with one replica and this metadata, as a client of this policy reads it.
+    private func startsFirst(_ marks: String, deployment: String = "", pod: String = "", policy: Bool) throws -> Bool {
+        let (inContainer, inPod) = pod.hasPrefix(",\"ports") ? (pod, "") : ("", pod)
+        let spec = #""nodeName":"n1","containers":[{"name":"c","image":"i"\#(inContainer)}]\#(inPod)"#
+        var collector = try ObjectCollector(reading: [
+            ("Deployment", object("solo", marks, spec: #""selector":{}"# + deployment)),
+            ("ReplicaSet", object("solo-5d4f", owner("Deployment", "solo"), spec: #""replicas":1"#)),
+            ("Pod", object("solo-5d4f-x", #""labels":{"app":"solo"}"#, owner("ReplicaSet", "solo-5d4f"), spec: spec)),
+        ])
+        collector.owners.startsFirst = policy
+        return try #require(collector.cluster().pods.first).startsFirst
     }
 
-    @Test func `a workload asks for it, or the policy has it for all that do not refuse`() throws {
-        #expect(try pod().startsFirst == false)
-        #expect(try pod(Self.asks).startsFirst)
-        #expect(try pod(byPolicy: true).startsFirst)
-        #expect(try pod(Self.refuses, byPolicy: true).startsFirst == false)
-    }
-
-    private static let tracked = #""argocd.argoproj.io/tracking-id":"shop:apps/Deployment:shop/solo""#
-
-    @Test(arguments: ["\"annotations\":{\(tracked)}", #""labels":{"kustomize.toolkit.fluxcd.io/name":"shop"}"#])
-    func `what is kept as it is in Git does not start first by policy alone`(marks: String) throws {
-        #expect(try pod(marks: marks, byPolicy: true).startsFirst == false)
-    }
-
-    @Test func `what is kept as it is in Git starts first where its owner asks for it`() throws {
-        #expect(try pod("\(Self.tracked),\(Self.asks)").startsFirst)
+    @Test(arguments: [
+        (#""annotations":{}"#, false, false), (#""annotations":{}"#, true, true), (asks, false, true),
+        (#""annotations":{"evenkeel.io/move":"stop-first"}"#, true, false),
+        // What is kept as it is in Git does so only where its owner asks for it.
+        (#""annotations":{\#(tracked)}"#, true, false),
+        (#""labels":{"kustomize.toolkit.fluxcd.io/name":"a"}"#, true, false),
+        (#""annotations":{\#(tracked),"evenkeel.io/move":"start-first"}"#, false, true),
+    ])
+    func `a workload asks for it, or the policy has it unless refused`(marks: String, policy: Bool, does: Bool) throws {
+        #expect(try startsFirst(marks, policy: policy) == does)
     }
 
     static let exclusions = [
@@ -86,80 +58,60 @@ struct StartFirstReadingTests {
 
     @Test(arguments: exclusions)
     func `it stays as it is where a second pod could not start`(name: String, deployment: String, pod: String) throws {
-        #expect(try self.pod(Self.asks, deployment: deployment, pod: pod).startsFirst == false, "\(name)")
-        #expect(try self.pod(deployment: deployment, pod: pod, byPolicy: true).startsFirst == false, "\(name)")
+        #expect(try !startsFirst(Self.asks, deployment: deployment, pod: pod, policy: false))
+        #expect(try !startsFirst(#""annotations":{}"#, deployment: deployment, pod: pod, policy: true))
     }
 
     @Test func `percentages of a usual rollout let the new pod start first`() throws {
         let usual = #","strategy":{"type":"RollingUpdate","rollingUpdate":{"maxSurge":"25%","maxUnavailable":"25%"}}"#
-        #expect(try pod(Self.asks, deployment: usual).startsFirst)
+        #expect(try startsFirst(Self.asks, deployment: usual, policy: false))
     }
 
     // MARK: The eviction
 
-    private static let id = PodID(namespace: "shop", name: "solo-5d4f-x")
-    private static let deploymentPath = "/apis/apps/v1/namespaces/shop/deployments/solo"
-    private static let eviction = "POST /api/v1/namespaces/shop/pods/solo-5d4f-x/eviction"
+    private static let deployment = "/apis/apps/v1/namespaces/a/deployments/solo"
+    private static let eviction = "POST /api/v1/namespaces/a/pods/solo-5d4f-x/eviction"
 
-    private static func podJSON(owner: String, kind: String = "ReplicaSet") -> String {
-        """
-        {"kind":"Pod","metadata":{"namespace":"shop","name":"solo-5d4f-x","uid":"u1","labels":{"pod-template-hash":"5d4f"},\
-        "ownerReferences":[{"kind":"\(kind)","name":"\(owner)","controller":true}]},"spec":{"nodeName":"n1"}}
-        """
-    }
-
-    /// What is done when the pod is to go, with the Deployment as it is by then.
-    private func evict(
-        _ deployment: String,
-        status: String = #""observedGeneration":1,"replicas":1,"updatedReplicas":1"#,
-        pod: String = podJSON(owner: "solo-5d4f")
-    ) async throws -> (outcome: EvictionOutcome, writes: [String]) {
-        let json = """
-            {"kind":"Deployment","metadata":{"namespace":"shop","name":"solo","generation":1,"resourceVersion":"3"},\
-            "spec":{\(deployment)},"status":{\(status)}}
-            """
-        let script: [String: [StubAnswer]] = [
-            "GET /api/v1/namespaces/shop/pods/solo-5d4f-x": [.json(pod)],
-            "GET \(Self.deploymentPath)": [.json(json)], "PATCH \(Self.deploymentPath)": [.json("{}")],
-            Self.eviction: [.json("{}", status: 201)],
-        ]
-        return try await StubAPI.withClient(script) { client, api in
-            client.starters.withLock { $0 = [WorkloadID(kind: "Deployment", namespace: "shop", name: "solo")] }
-            let outcome = try await client.evict(pod: Self.id, uid: "u1")
-            return (outcome, api.requests.filter { $0.method != "GET" }.map { "\($0.method) \($0.path)" })
-        }
-    }
-
-    @Test func `the rollout is restarted in place of an eviction, and once only`() async throws {
-        let first = try await evict(#""replicas":1"#)
-        #expect(first.outcome == .admitted)
-        #expect(first.writes == ["PATCH \(Self.deploymentPath)"])
-        let moved = #""replicas":1,"template":{"metadata":{"annotations":{"evenkeel.io/moved-pod":"u1"}}}"#
-        let again = try await evict(moved)
-        #expect(again.outcome == .admitted)
-        #expect(again.writes.isEmpty)
-    }
-
-    @Test func `a rollout that is under way is waited for`() async throws {
-        let busy = try await evict(
-            #""replicas":1"#,
-            status: #""observedGeneration":1,"replicas":2,"updatedReplicas":1"#
+    /// What is written when the pod is to go, with the Deployment as it is by then.
+    private func writes(
+        _ spec: String = #""replicas":1"#,
+        pods: Int = 1,
+        maker: String = owner("ReplicaSet", "solo-5d4f"),
+        outcome: EvictionOutcome = .admitted
+    ) async throws -> [String] {
+        let pod = object(
+            "solo-5d4f-x",
+            #""uid":"u1","labels":{"pod-template-hash":"5d4f"}"#,
+            maker,
+            spec: #""nodeName":"n1""#
         )
-        #expect(busy.outcome == .denied(message: "a rollout of shop/solo is under way"))
-        #expect(busy.writes.isEmpty)
+        let json = """
+            {"kind":"Deployment","metadata":{"namespace":"a","name":"solo","generation":1,"resourceVersion":"3"},\
+            "spec":{\(spec)},"status":{"observedGeneration":1,"replicas":\(pods),"updatedReplicas":1}}
+            """
+        let script: Script = [
+            "GET /api/v1/namespaces/a/pods/solo-5d4f-x": [.json(pod)], Self.eviction: [.json("{}", status: 201)],
+            "GET \(Self.deployment)": [.json(json)], "PATCH \(Self.deployment)": [.json("{}")],
+        ]
+        let call = try await StubAPI.call(script) { client in
+            client.starters.withLock { $0 = [WorkloadID(kind: "Deployment", namespace: "a", name: "solo")] }
+            return try await client.evict(pod: PodID(namespace: "a", name: "solo-5d4f-x"), uid: "u1")
+        }
+        #expect(try call.value == outcome)
+        return call.api.requests.filter { $0.method != "GET" }.map(\.key)
     }
 
-    @Test(arguments: [#""replicas":3"#, #""replicas":1,"paused":true"#])
-    func `a pod that an autoscaler has given company, or whose rollout is paused, is evicted`(
-        deployment: String
-    ) async throws {
-        #expect(try await evict(deployment).writes == [Self.eviction])
+    @Test func `the rollout is restarted instead, once only, and not while one is under way`() async throws {
+        #expect(try await writes() == ["PATCH \(Self.deployment)"])
+        let moved = #""replicas":1,"template":{"metadata":{"annotations":{"evenkeel.io/moved-pod":"u1"}}}"#
+        #expect(try await writes(moved).isEmpty)
+        #expect(try await writes(pods: 2, outcome: .denied(message: "a rollout of a/solo is under way")).isEmpty)
     }
 
-    @Test func `a pod of another workload with such a name is evicted, and nothing is restarted for it`() async throws {
-        let other = Self.podJSON(owner: "solo-5d4f", kind: "StatefulSet")
-        #expect(try await evict(#""replicas":1"#, pod: other).writes == [Self.eviction])
-        let longer = Self.podJSON(owner: "solo-db-5d4f")
-        #expect(try await evict(#""replicas":1"#, pod: longer).writes == [Self.eviction])
+    @Test func `a pod is evicted if it has company by now, its rollout is paused, or it is another's`() async throws {
+        #expect(try await writes(#""replicas":3"#) == [Self.eviction])
+        #expect(try await writes(#""replicas":1,"paused":true"#) == [Self.eviction])
+        #expect(try await writes(maker: owner("StatefulSet", "solo-5d4f")) == [Self.eviction])
+        #expect(try await writes(maker: owner("ReplicaSet", "solo-db-5d4f")) == [Self.eviction])
     }
 }

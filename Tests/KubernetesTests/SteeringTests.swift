@@ -1,4 +1,3 @@
-import ClusterModel
 import NIOHTTP1
 import Ports
 import Testing
@@ -6,99 +5,67 @@ import Testing
 @testable import Kubernetes
 
 struct SteeringTests {
-    private static let get = "GET /api/v1/nodes/n1"
-    private static let patch = "PATCH /api/v1/nodes/n1"
-    private static let done = StubAnswer.json("{\"kind\":\"Node\"}")
     private static let mark = #"{"key":"evenkeel.io/to-be-serviced","effect":"PreferNoSchedule"}"#
     private static let other =
         #"{"key":"node.kubernetes.io/unreachable","effect":"NoExecute","timeAdded":"2026-11-25T06:25:56Z"}"#
-    private static let version = #"{"op":"replace","path":"/metadata/resourceVersion","value":"7"}"#
-    private static let annotation =
-        #"{"op":"add","path":"/metadata/annotations/evenkeel.io~1steered-by","value":"run-1"}"#
+    private static let signFirst = #"{"op":"add","path":"/metadata/annotations","value":{\#(owned("run-1"))}}"#
+    private static let sign = #"{"op":"add","path":"/metadata/annotations/evenkeel.io~1steered-by","value":"run-1"}"#
+    private static let unsign = #"{"op":"remove","path":"/metadata/annotations/evenkeel.io~1steered-by"}"#
+    private static let taintFirst = #"{"op":"add","path":"/spec/taints","value":[\#(mark)]}"#
+    private static let taint = #"{"op":"add","path":"/spec/taints/-","value":\#(mark)}"#
 
-    private static func node(annotations: String? = nil, taints: [String]? = nil, version: String = "7") -> StubAnswer {
-        let annotations = annotations.map { "\"annotations\":{\($0)}," } ?? ""
-        let taints = taints.map { "\"taints\":[\($0.joined(separator: ","))]" } ?? ""
-        return .json(
-            "{\"kind\":\"Node\",\"metadata\":{\(annotations)\"name\":\"n1\",\"resourceVersion\":\"\(version)\"},"
-                + "\"spec\":{\(taints)}}"
-        )
+    private static func owned(_ run: String) -> String { #""evenkeel.io/steered-by":"\#(run)""# }
+    private static func untaint(_ place: Int) -> String { #"{"op":"remove","path":"/spec/taints/\#(place)"}"# }
+
+    private static func node(_ annotations: String? = nil, taints: [String]? = nil, version: Int = 7) -> StubAnswer {
+        let metadata = (annotations.map { #""annotations":{\#($0)},"# } ?? "") + #""resourceVersion":"\#(version)""#
+        let spec = taints.map { #""taints":[\#($0.joined(separator: ","))]"# } ?? ""
+        return .json(object("n1", kind: "Node", metadata, spec: spec))
     }
 
-    private static func owned(_ run: String) -> String { "\"evenkeel.io/steered-by\":\"\(run)\"" }
-
-    @Test(
-        arguments: [
-            (
-                node(),
-                #"{"op":"add","path":"/metadata/annotations","value":{"evenkeel.io/steered-by":"run-1"}},"#
-                    + #"{"op":"add","path":"/spec/taints","value":[\#(mark)]}"#
-            ),
-            (
-                node(annotations: #""a":"b""#, taints: [other]),
-                annotation + #",{"op":"add","path":"/spec/taints/-","value":\#(mark)}"#
-            ),
-            (node(annotations: owned("run-0"), taints: [other, mark]), annotation),
-            (
-                node(annotations: owned("run-1"), taints: []),
-                annotation + #",{"op":"add","path":"/spec/taints","value":[\#(mark)]}"#
-            ),
-        ]
-    )
-    func `a mark is one conditional write that touches nothing else`(node: StubAnswer, changes: String) async throws {
-        try await StubAPI.withClient([Self.get: [node], Self.patch: [Self.done]]) { client, api in
-            try await client.mark(node: "n1", owner: "run-1")
-            let write = try #require(api.requests(Self.patch).first)
-            #expect(write.headers.first(name: "Content-Type") == "application/json-patch+json")
-            #expect(write.body == "[\(Self.version),\(changes)]")
-        }
+    private static func write(_ changes: String..., version: Int = 7) -> [String] {
+        let condition = #"{"op":"replace","path":"/metadata/resourceVersion","value":"\#(version)"}"#
+        return ["[\(condition),\(changes.joined(separator: ","))]"]
     }
 
-    @Test(arguments: [node(taints: [mark]), node(annotations: owned("run-1"), taints: [mark])])
-    func `somebody else's mark, and one that is set, stay as they are`(node: StubAnswer) async throws {
-        try await StubAPI.withClient([Self.get: [node]]) { client, api in
-            try await client.mark(node: "n1", owner: "run-1")
-            #expect(api.requests(Self.patch).isEmpty)
-        }
+    /// What is written to a node that reads so. Where it is read twice, the first write meets a conflict.
+    private func writes(_ reads: [StubAnswer], _ body: (KubernetesClient) async throws -> Void) async throws -> [String]
+    {
+        let answers: [StubAnswer] = reads.dropFirst().map { _ in .conflict } + [.json("{}")]
+        let call = try await StubAPI.call(["GET /api/v1/nodes/n1": reads, "PATCH /api/v1/nodes/n1": answers], body)
+        #expect(call.failure == "")
+        let writes = call.api.requests("PATCH /api/v1/nodes/n1")
+        #expect(writes.allSatisfy { $0.headers["Content-Type"] == ["application/json-patch+json"] })
+        return writes.map(\.body)
     }
 
-    @Test(arguments: [
-        ([other, mark], #",{"op":"remove","path":"/spec/taints/1"}"#),
-        ([mark, other], #",{"op":"remove","path":"/spec/taints/0"}"#),
-        ([other], ""),
-    ])
-    func `only our own entry is taken away, and our name with it`(taints: [String], removal: String) async throws {
-        let node = Self.node(annotations: Self.owned("run-0"), taints: taints)
-        try await StubAPI.withClient([Self.get: [node], Self.patch: [Self.done]]) { client, api in
-            try await client.unmark(node: "n1")
-            #expect(
-                api.requests(Self.patch).map(\.body) == [
-                    #"[\#(Self.version),{"op":"remove","path":"/metadata/annotations/evenkeel.io~1steered-by"}\#(removal)]"#
-                ]
-            )
-        }
+    private static let marks: [(String, [StubAnswer], [String])] = [
+        ("a bare node", [node()], write(signFirst, taintFirst)),
+        ("beside others", [node(#""a":"b""#, taints: [other])], write(sign, taint)),
+        ("an earlier run's mark", [node(owned("run-0"), taints: [other, mark])], write(sign)),
+        ("our name without a mark", [node(owned("run-1"), taints: [])], write(sign, taintFirst)),
+        ("somebody else's mark", [node(taints: [mark])], []),
+        ("ours", [node(owned("run-1"), taints: [mark])], []), ("gone", [], []),
+        (
+            "read again after a conflict", [node(taints: []), node(taints: [other], version: 8)],
+            write(signFirst, taintFirst) + write(signFirst, taint, version: 8)
+        ),
+    ]
+
+    @Test(arguments: marks)
+    func `a mark is one conditional write`(name: String, reads: [StubAnswer], sent: [String]) async throws {
+        #expect(try await writes(reads) { try await $0.mark(node: "n1", owner: "run-1") } == sent)
     }
 
-    @Test func `a taint of the same name without our annotation is never removed`() async throws {
-        try await StubAPI.withClient([Self.get: [Self.node(taints: [Self.mark])]]) { client, api in
-            try await client.unmark(node: "n1")
-            #expect(api.requests(Self.patch).isEmpty)
-        }
-    }
+    private static let unmarks: [(String, [StubAnswer], [String])] = [
+        ("the second taint", [node(owned("run-0"), taints: [other, mark])], write(unsign, untaint(1))),
+        ("the first taint", [node(owned("run-0"), taints: [mark, other])], write(unsign, untaint(0))),
+        ("our name without a mark", [node(owned("run-0"), taints: [other])], write(unsign)),
+        ("a mark without our name", [node(taints: [mark])], []), ("gone", [], []),
+    ]
 
-    @Test func `after a conflict the node is read again`() async throws {
-        let reads = [Self.node(taints: []), Self.node(taints: [Self.other], version: "8")]
-        let writes = [try StubAnswer.recorded("patch-stale-409"), Self.done]
-        try await StubAPI.withClient([Self.get: reads, Self.patch: writes]) { client, api in
-            try await client.mark(node: "n1", owner: "run-1")
-            #expect(api.requests(Self.patch).map { $0.body.contains("/spec/taints/-") } == [false, true])
-        }
-    }
-
-    @Test func `a node that is gone needs no mark`() async throws {
-        try await StubAPI.withClient([:]) { client, _ in
-            try await client.mark(node: "n1", owner: "run-1")
-            try await client.unmark(node: "n1")
-        }
+    @Test(arguments: unmarks)
+    func `only our own mark goes, with our name`(name: String, reads: [StubAnswer], sent: [String]) async throws {
+        #expect(try await writes(reads) { try await $0.unmark(node: "n1") } == sent)
     }
 }

@@ -12,11 +12,12 @@ struct StorageReadingTests {
         {"kind":"StorageClass","metadata":{"name":"now","annotations":{"storageclass.kubernetes.io/is-default-class":"true"}},
          "volumeBindingMode":"Immediate"}
         """
+    private let folder = ScratchFolder()
 
-    private func read(_ claim: String, _ volume: String? = nil) async throws -> Volume? {
+    private func read(_ claim: String, _ volume: String? = nil) throws -> Volume? {
         let claim = "{\"kind\":\"PersistentVolumeClaim\",\"metadata\":{\"namespace\":\"a\",\"name\":\"c\"},\(claim)}"
         let volume = volume.map { "{\"kind\":\"PersistentVolume\",\"metadata\":{\"name\":\"v\"\($0)}" } ?? ""
-        return try await snapshot(Self.base + claim + volume).volumes.values.first
+        return try folder.snapshot(Self.base + claim + volume).volumes.values.first
     }
 
     @Test(arguments: [
@@ -29,52 +30,46 @@ struct StorageReadingTests {
         (#""spec":{"volumeName":"v"}"#, .bound(volume: "v")),
         (#""spec":{"volumeName":"v"},"status":{"phase":"Lost"}"#, .unbound),
     ])
-    func `a claim is bound, waits for its pod, or lets no pod in`(claim: String, binding: Volume.Binding) async throws {
-        #expect(try await read(claim)?.binding == binding)
+    func `a claim is bound, waits for its pod, or lets no pod in`(claim: String, binding: Volume.Binding) throws {
+        #expect(try read(claim)?.binding == binding)
     }
 
-    @Test func `a claim whose volume is gone lets no pod in`() async throws {
+    @Test func `a claim whose volume is gone lets no pod in`() throws {
         let bound = #""spec":{"volumeName":"other"},"status":{"phase":"Bound"}"#
-        #expect(try await read(bound, "},\"spec\":{}")?.binding == .unbound)
+        #expect(try read(bound, "},\"spec\":{}")?.binding == .unbound)
     }
 
-    @Test(
-        arguments: [
-            ("PersistentVolumeClaim", "csi", Volume.Deletion.claim), ("PersistentVolume", "csi", .volume),
-            ("PersistentVolume", "nfs", nil), ("PersistentVolume", "local", nil), ("StorageClass", "csi", nil),
-        ] as [(String, String, Volume.Deletion?)]
-    )
-    func `what is deleted while a pod uses it stays bound`(
-        kind: String,
-        source: String,
-        deletion: Volume.Deletion?
-    ) async throws {
-        func object(_ other: String, _ name: String, _ spec: String) -> String {
-            let end = other == kind ? #","deletionTimestamp":"2026-12-21T10:00:00Z""# : ""
-            return #"{"kind":"\#(other)","metadata":{"namespace":"a","name":"\#(name)"\#(end)},"spec":{\#(spec)}}"#
+    private static let deletions: [(String, String, Volume.Deletion?)] = [
+        ("PersistentVolumeClaim", "csi", .claim), ("PersistentVolume", "csi", .volume),
+        ("PersistentVolume", "nfs", nil), ("PersistentVolume", "local", nil), ("StorageClass", "csi", nil),
+    ]
+
+    @Test(arguments: deletions)
+    func `what is deleted while in use stays bound`(kind: String, source: String, deletion: Volume.Deletion?) throws {
+        func part(_ other: String, _ name: String, _ spec: String) -> String {
+            let end = other == kind ? #""deletionTimestamp":"2026-12-21T10:00:00Z""# : #""uid":"u""#
+            return object(name, kind: other, end, spec: spec)
         }
         let objects =
-            object("PersistentVolumeClaim", "c", #""volumeName":"v""#)
-            + object("PersistentVolume", "v", #""\#(source)":{"driver":"disk"}"#)
-        let volume = try #require(try await snapshot(Self.base + objects).volumes.values.first)
-        #expect(volume.binding == .bound(volume: "v"))
-        #expect(volume.deletion == deletion)
+            part("PersistentVolumeClaim", "c", #""volumeName":"v""#)
+            + part("PersistentVolume", "v", #""\#(source)":{"driver":"disk"}"#)
+        let volume = try #require(try folder.snapshot(Self.base + objects).volumes.values.first)
+        #expect(volume.binding == .bound(volume: "v") && volume.deletion == deletion)
     }
 
-    @Test func `a volume ties its pods to places`() async throws {
+    @Test func `a volume ties its pods to places`() throws {
         let volume = """
             ,"labels":{"topology.kubernetes.io/zone":"z1__z2","topology.kubernetes.io/region":"","other":"x"}},
             "spec":{"nodeAffinity":{"required":{"nodeSelectorTerms":[
             {"matchExpressions":[{"key":"kubernetes.io/hostname","operator":"In","values":["n1"]}]}]}},"local":{"path":"/d"}}
             """
-        let read = try #require(try await read(#""spec":{"volumeName":"v","accessModes":["ReadWriteOnce"]}"#, volume))
+        let read = try #require(try read(#""spec":{"volumeName":"v","accessModes":["ReadWriteOnce"]}"#, volume))
         let here = NodeSelectorTerm(matchExpressions: [
             .init(key: "kubernetes.io/hostname", operator: .in, values: ["n1"])
         ])
         #expect(read.nodeAffinity == [here])
         #expect(read.topology == ["topology.kubernetes.io/zone": ["z1", "z2"]])
-        #expect(read.isLocal)
-        #expect(!read.attachesToOneNode)
+        #expect(read.isLocal && !read.attachesToOneNode)
     }
 
     @Test(arguments: [
@@ -85,15 +80,9 @@ struct StorageReadingTests {
         (#"["ReadWriteOnce"]"#, #"},"spec":{"nfs":{}}"#, false, false),
         (#"["ReadWriteOnce"]"#, #"},"spec":{"hostPath":{}}"#, false, false),
     ])
-    func `access modes decide how many nodes and pods may use it`(
-        modes: String,
-        volume: String,
-        oneNode: Bool,
-        onePod: Bool
-    ) async throws {
-        let read = try #require(try await read("\"spec\":{\"volumeName\":\"v\",\"accessModes\":\(modes)}", volume))
-        #expect(read.attachesToOneNode == oneNode)
-        #expect(read.isForOnePod == onePod)
+    func `access modes say how many may use it`(modes: String, volume: String, oneNode: Bool, onePod: Bool) throws {
+        let read = try #require(try read("\"spec\":{\"volumeName\":\"v\",\"accessModes\":\(modes)}", volume))
+        #expect(read.attachesToOneNode == oneNode && read.isForOnePod == onePod)
     }
 
     @Test(arguments: [
@@ -105,11 +94,11 @@ struct StorageReadingTests {
             [.namespaces, .volumes, .workloads]
         ),
     ])
-    func `kinds that the source does not hold are said`(more: String, missing: [Cluster.ObjectKind]) async throws {
-        #expect(try await snapshot(Self.base + more).missingKinds == Set(missing))
+    func `kinds that the source does not hold are said`(more: String, missing: [Cluster.ObjectKind]) throws {
+        #expect(try folder.snapshot(Self.base + more).missingKinds == Set(missing))
     }
 
-    @Test func `namespaces and leaders are read`() async throws {
+    @Test func `namespaces and leaders are read`() throws {
         let more = """
             {"kind":"Namespace","metadata":{"name":"a","labels":{"team":"x"}}}
             {"kind":"LeaseList","apiVersion":"coordination.k8s.io/v1","items":[
@@ -118,7 +107,7 @@ struct StorageReadingTests {
             {"metadata":{"namespace":"kube-system","name":"other"},"spec":{"holderIdentity":"n2_5f"}},
             {"metadata":{"namespace":"mine","name":"kube-scheduler"},"spec":{"holderIdentity":"n2_5f"}}]}
             """
-        let cluster = try await snapshot(Self.base + more + #"{"kind":"Node","metadata":{"name":"n2"}}"#)
+        let cluster = try folder.snapshot(Self.base + more + #"{"kind":"Node","metadata":{"name":"n2"}}"#)
         #expect(cluster.namespaces == ["a": ["team": "x", "kubernetes.io/metadata.name": "a"]])
         #expect(cluster.leaders == ["n1"])
     }

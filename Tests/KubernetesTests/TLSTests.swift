@@ -1,4 +1,3 @@
-import ClusterModel
 import Foundation
 import NIOCore
 import NIOPosix
@@ -9,117 +8,78 @@ import Testing
 @testable import Kubernetes
 
 struct TLSTests {
-    /// The line that a client reads who trusts `authority` where the server shows `certificate`; nil where all is well.
-    private func connect(
-        _ certificate: String,
-        _ key: String,
-        demandsCertificate: Bool = false,
-        change: (inout Kubeconfig) -> Void = { _ in }
-    ) async throws -> String? {
-        let authority = demandsCertificate ? Certificates.authority : nil
-        let front = TLSFront(certificate: certificate, key: key, authority: authority)
-        return try await StubAPI.serve(through: front) { api, port in
-            var config = api.kubeconfig
-            config.server = "https://127.0.0.1:\(port)"
-            config.authority = .init(pem: Certificates.authority, source: "ca.crt")
-            change(&config)
-            do {
-                let client = try await KubernetesClient.connect(config, userAgent: "test", time: LeapTime())
-                try await client.shutdown()
-                return nil
-            } catch ControlError.refused(let line) {
-                return line.replacing(config.server, with: "SERVER")
-            }
+    /// Why a client that trusts the authority cannot speak to a server behind this front; empty where it can.
+    private func failure(_ front: TLSFront, _ change: StubAPI.Change = { _ in }) async throws -> String {
+        try await StubAPI.serve(through: front) { _, port in
+            try await StubAPI.connect { config in
+                config.server = "https://127.0.0.1:\(port)"
+                config.authority = .init(pem: Certificates.authority, source: "ca.crt")
+                try change(&config)
+            }.failure
         }
     }
 
-    @Test func `a server that the kubeconfig's authority vouches for is spoken to`() async throws {
-        #expect(try await connect(Certificates.server, Certificates.serverKey) == nil)
-    }
+    private let demanding = TLSFront(
+        certificate: Certificates.server,
+        key: Certificates.serverKey,
+        authority: Certificates.authority
+    )
+    private func distrust(_ config: inout Kubeconfig) { config.authority?.pem = Certificates.otherAuthority }
 
-    @Test func `a server signed by somebody else is refused`() async throws {
-        let line = try await connect(Certificates.server, Certificates.serverKey) {
-            $0.authority = .init(pem: Certificates.otherAuthority, source: "ca.crt")
-        }
+    @Test func `a server is spoken to only if the kubeconfig's authority vouches for it`() async throws {
+        #expect(try await failure(.good) == "")
         let reason = "its certificate is not signed by the kubeconfig's certificate-authority: check that entry"
-        #expect(line == "SERVER: \(reason)")
+        #expect(try await failure(.good, distrust) == "refused: SERVER: \(reason)")
     }
 
-    @Test func `an expired certificate is told from an unknown authority`() async throws {
-        let line = try await connect(Certificates.expired, Certificates.expiredKey)
-        #expect(line == "SERVER: its certificate expired at 2020-02-01T00:00:00.000Z: renew it on the control plane")
+    @Test func `an expired certificate is told as such, unless the kubeconfig wants no verification`() async throws {
+        let expired = TLSFront(certificate: Certificates.expired, key: Certificates.expiredKey)
+        let reason = "its certificate expired at 2020-02-01T00:00:00.000Z: renew it on the control plane"
+        #expect(try await failure(expired) == "refused: SERVER: \(reason)")
+        #expect(try await failure(expired) { $0.skipsVerification = true } == "")
     }
 
     @Test func `a certificate with another name is refused, unless that name is asked for`() async throws {
-        let line = try await connect(Certificates.named, Certificates.namedKey)
-        let reason =
-            "its certificate is not made out to 127.0.0.1: write a name that it has into the kubeconfig, as server or as "
-            + "tls-server-name"
-        #expect(line == "SERVER: \(reason)")
-        #expect(try await connect(Certificates.named, Certificates.namedKey) { $0.serverName = "api.internal" } == nil)
+        let fix = "write a name that it has into the kubeconfig, as server or as tls-server-name"
+        #expect(try await failure(.named) == "refused: SERVER: its certificate is not made out to 127.0.0.1: \(fix)")
+        #expect(try await failure(.named) { $0.serverName = "api.internal" } == "")
     }
 
     @Test func `a server that does not take our certificate is told from one that we do not trust`() async throws {
-        func refusal(_ authority: String) async throws -> String? {
-            try await connect(Certificates.server, Certificates.serverKey, demandsCertificate: true) {
-                $0.authority = .init(pem: authority, source: "ca.crt")
-            }
-        }
         let reason = "it did not accept our client certificate: renew it, and copy the new kubeconfig"
-        #expect(try await refusal(Certificates.authority) == "SERVER: \(reason)")
-        #expect(try await refusal(Certificates.otherAuthority)?.contains("is not signed by") == true)
+        #expect(try await failure(demanding) == "refused: SERVER: \(reason)")
+        #expect(try await failure(demanding, distrust).hasPrefix("refused: SERVER: its certificate is not signed by"))
     }
 
     @Test func `a plugin's client certificate is shown to the server`() async throws {
-        func line(_ certificate: String, _ key: String) async throws -> String? {
-            try await connect(Certificates.server, Certificates.serverKey, demandsCertificate: true) { config in
-                let status = try? JSONEncoder().encode(["clientCertificateData": certificate, "clientKeyData": key])
-                config.plugin = CredentialPlugin(
-                    command: "/bin/sh",
-                    arguments: ["-c", #"printf '{"status":%s}' "$STATUS""#],
-                    environment: ["STATUS": String(decoding: status ?? Data(), as: UTF8.self)],
-                    apiVersion: "client.authentication.k8s.io/v1",
-                    source: "config"
-                )
-            }
+        func line(key: String) async throws -> String {
+            let status = #"{"clientCertificateData":\#(quoted(Certificates.server)),"clientKeyData":\#(quoted(key))}"#
+            let plugin = CredentialPlugin.shell(#"printf '{"status":%s}' "$STATUS""#, ["STATUS": status])
+            return try await failure(demanding) { $0.plugin = plugin }
         }
-        #expect(try await line(Certificates.server, Certificates.serverKey) == nil)
-        #expect(try await line(Certificates.server, "")?.contains("no PEM") == true)
-    }
-
-    @Test func `verification is left out only where the kubeconfig says so`() async throws {
-        let line = try await connect(Certificates.expired, Certificates.expiredKey) { $0.skipsVerification = true }
-        #expect(line == nil)
+        #expect(try await line(key: Certificates.serverKey) == "")
+        #expect(try await line(key: "").contains(/^refused: .*no PEM/))
     }
 
     @Test func `a server that does not speak TLS is told from one that does`() async throws {
-        try await StubAPI.serve([:]) { api in
-            var config = api.kubeconfig
-            config.server = "https://127.0.0.1:\(api.port)"
-            let error = await #expect(throws: ControlError.self) {
-                try await KubernetesClient.connect(config, userAgent: "test", time: LeapTime())
-            }
-            #expect(error?.description.contains("it does not speak TLS") == true)
-        }
+        let call = try await StubAPI.connect { $0.server = $0.server.replacing("http", with: "https") }
+        #expect(call.failure.contains("it does not speak TLS"))
     }
 
-    @Test func `a server that breaks off the handshake, as one that goes down does, may do better later`() async throws
-    {
+    @Test func `a server that breaks off the handshake, as one that goes down does, may come back`() async throws {
         let server = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in
                 channel.close(promise: nil)
                 return channel.eventLoop.makeSucceededVoidFuture()
             }
             .bind(host: "127.0.0.1", port: 0).get()
-        var config = Kubeconfig(context: "stub", server: "", skipsVerification: false, token: "secret")
-        config.server = "https://127.0.0.1:\(server.localAddress?.port ?? 0)"
-        let error = await #expect(throws: ControlError.self) {
-            try await KubernetesClient.connect(config, userAgent: "test", time: LeapTime())
-        }
-        guard case .unreachable = error else {
-            Issue.record("\(String(describing: error))")
-            return
-        }
+        let call = try await StubAPI.connect { $0.server = "https://127.0.0.1:\(server.localAddress?.port ?? 0)" }
+        #expect(call.failure.hasPrefix("unreachable"))
         try await server.close()
     }
+}
+
+extension TLSFront {
+    static var good: TLSFront { TLSFront(certificate: Certificates.server, key: Certificates.serverKey) }
+    static var named: TLSFront { TLSFront(certificate: Certificates.named, key: Certificates.namedKey) }
 }

@@ -12,30 +12,27 @@ struct TakenSnapshotTests {
         testFolder.appendingPathComponent("Snapshots/three-nodes.json").path,
         testFolder.deletingLastPathComponent().appendingPathComponent("Benchmarks/Data/thirty-nodes.json").path,
     ]
+    private let folder = ScratchFolder()
 
     private func text(_ snapshot: any PortableSnapshot) throws -> String {
         String(decoding: try snapshot.file().withUnsafeBytes { try Gzip.unpackFile($0) }, as: UTF8.self)
     }
 
     @Test(arguments: Thoroughness.cases(1, among: files))
-    func `a snapshot tells everything of a cluster but which run of a machine it was`(file: String) async throws {
+    func `a snapshot tells everything of a cluster but which run of a machine it was`(file: String) throws {
         let whole = try SnapshotReader.read(paths: [file])
         let taken = try SnapshotReader.take(from: [file])
-        try await ScratchFolder.use { folder in
-            let path = folder.path("taken.json.gz")
-            try taken.file().write(to: URL(fileURLWithPath: path))
-            let again = try SnapshotReader.read(paths: [path])
-            #expect(again.nodes.map(\.plain) == whole.nodes.map(\.plain))
-            #expect(again.pods.map(\.plain) == whole.pods.map(\.plain))
-            #expect(again.withPods([]).rest == whole.withPods([]).rest)
-            let smaller = try Data(contentsOf: URL(fileURLWithPath: path)).count
-            #expect(try smaller < Data(contentsOf: URL(fileURLWithPath: file)).count / 8)
-            #expect(try SnapshotReader.take(from: [path]).file() == taken.file())
-        }
+        let path = try folder.write("taken.json.gz", taken.file())
+        let again = try SnapshotReader.read(paths: [path])
+        #expect(again.nodes.map(\.plain) == whole.nodes.map(\.plain))
+        #expect(again.pods.map(\.plain) == whole.pods.map(\.plain))
+        #expect(again.withPods([]).rest == whole.withPods([]).rest)
+        #expect(try taken.file().count < Data(contentsOf: URL(fileURLWithPath: file)).count / 8)
+        #expect(try SnapshotReader.take(from: [path]).file() == taken.file())
     }
 
     @Test(arguments: files)
-    func `no name, address, image or value of a label is in an anonymous snapshot`(file: String) throws {
+    func `no name, address, image, UID or value of a label is in an anonymous snapshot`(file: String) throws {
         let taken = try SnapshotReader.take(from: [file])
         let (anonymous, names) = try taken.anonymous()
         // Which add-ons a cluster has is no secret, and an upgrade asks for them by the names that everybody knows.
@@ -57,20 +54,14 @@ struct TakenSnapshotTests {
         for name in names where name.name.contains(where: { "-./".contains($0) }) {
             #expect(!text.contains("\"\(name.name)\""), "\(name.name)")
         }
+        // Only nodes keep their UIDs, and in an anonymous snapshot not even they.
+        let (uids, plain) = (taken.cluster.nodes.map(\.uid), try self.text(taken))
+        #expect(!uids.isEmpty && uids.allSatisfy { plain.contains("\"uid\":\"\($0)\"") })
+        #expect(plain.components(separatedBy: "\"uid\"").count == uids.count + 1)
+        #expect(!text.contains("\"uid\"") && !uids.contains { text.contains($0) })
     }
 
-    @Test(arguments: files)
-    func `only nodes keep their UIDs, and in an anonymous snapshot not even they`(file: String) throws {
-        let taken = try SnapshotReader.take(from: [file])
-        let uids = taken.cluster.nodes.map(\.uid)
-        let written = try text(taken)
-        #expect(!uids.isEmpty && uids.allSatisfy { written.contains("\"uid\":\"\($0)\"") })
-        #expect(written.components(separatedBy: "\"uid\"").count == uids.count + 1)
-        let anonymous = try text(taken.anonymous().snapshot)
-        #expect(!anonymous.contains("\"uid\"") && !uids.contains { anonymous.contains($0) })
-    }
-
-    @Test func `nothing is kept that no rule reads`() async throws {
+    @Test func `nothing is kept that no rule reads`() throws {
         let manifest = #"{\"apiVersion\":\"policy/v1beta1\",\"kind\":\"PodDisruptionBudget\",\"password\":\"hidden1\"}"#
         let text = """
             {"kind":"List","items":[
@@ -84,17 +75,12 @@ struct TakenSnapshotTests {
             "annotations":{"kubectl.kubernetes.io/last-applied-configuration":"\(manifest)"}},"spec":{"minAvailable":1}}
             ]}
             """
-        try await ScratchFolder.use { folder in
-            let path = try folder.write("0.json", text)
-            let taken = try SnapshotReader.take(from: [path])
-            let written = try self.text(taken)
-            #expect(!written.contains("hidden"), "\(written)")
-            #expect(!written.contains("last-applied"))
-            // That there is an unknown field matters, and that somebody uses an old API.
-            let again = try SnapshotReader.read(paths: [try folder.write("1.json", written)])
-            #expect(again.pods.first?.caveats == [.unknownField("novel")])
-            #expect(again.evidence.writtenAPIs[APIVersion("policy/v1beta1", "PodDisruptionBudget")] != nil)
-        }
+        let written = try self.text(SnapshotReader.take(from: [folder.write("0.json", text)]))
+        #expect(!written.contains("hidden") && !written.contains("last-applied"), "\(written)")
+        // That there is an unknown field matters, and that somebody uses an old API.
+        let again = try folder.snapshot(written)
+        #expect(again.pods.first?.caveats == [.unknownField("novel")])
+        #expect(again.evidence.writtenAPIs[APIVersion("policy/v1beta1", "PodDisruptionBudget")] != nil)
     }
 
     @Test(arguments: [
@@ -111,7 +97,7 @@ struct TakenSnapshotTests {
         #expect(!alias.contains("Falcon") && alias.contains(kept), "\(alias)")
     }
 
-    @Test func `what could not be listed and which APIs are in use is kept too`() async throws {
+    @Test func `what could not be listed and which APIs are in use is kept too`() throws {
         var collector = ObjectCollector(keepsObjects: true)
         collector.notes = [.notPermitted(kind: "csinodes"), .notServed(kind: "leases")]
         collector.evidence.deprecatedAPIs = [

@@ -4,47 +4,29 @@ import Testing
 @testable import Kubernetes
 
 struct TerminationTests {
-    private static let now = Instant(milliseconds: 1_795_600_000_000)
-    private static let pod = PodID(namespace: "shop", name: "web-1")
+    private static let causes: [(Int, [String], Bool, String)] = [
+        (-5, [], false, "grace period"), (12, ["example.com/hold"], true, "finalizer example.com/hold"),
+        (12, [], false, "kubelet does not report"), (12, [], true, "12 s past its grace"),
+    ]
 
-    private static func termination(_ seconds: Int, _ finalizers: [String] = []) -> Termination {
-        Termination(pod: pod, uid: "u", deadline: now + .seconds(-seconds), finalizers: finalizers)
-    }
-
-    @Test func `a pod within its grace is said to have time left`() {
-        let cause = Self.termination(-5).cause(at: Self.now, isReachable: false)
-        #expect(cause.contains("grace period"))
-    }
-
-    @Test(
-        arguments: [
-            (["example.com/hold"], true, "finalizer example.com/hold"), ([], false, "kubelet does not report"),
-            ([], true, "12 s past its grace"),
-        ] as [([String], Bool, String)]
-    )
-    func `a pod past its grace is named with what keeps it`(
-        finalizers: [String],
-        isReachable: Bool,
-        clue: String
-    )
-        throws
-    {
-        let cause = Self.termination(12, finalizers).cause(at: Self.now, isReachable: isReachable)
-        #expect(cause.hasPrefix("shop/web-1"))
-        #expect(cause.contains(clue))
+    @Test(arguments: causes)
+    func `a pod that ends is named with what keeps it`(late: Int, holds: [String], isReachable: Bool, clue: String) {
+        let (pod, end) = (PodID(namespace: "shop", name: "web-1"), Instant(milliseconds: 1_795_600_000_000))
+        let termination = Termination(pod: pod, uid: "u", deadline: end, finalizers: holds)
+        let cause = termination.cause(at: end + .seconds(late), isReachable: isReachable)
+        #expect(cause.hasPrefix("shop/web-1") && cause.contains(clue), "\(cause)")
     }
 
     @Test func `only pods that have been told to end are listed`() async throws {
-        let pods = [
-            #"{"metadata":{"name":"web-2","namespace":"shop","uid":"b","deletionTimestamp":"2026-11-25T10:00:00Z","finalizers":["a/b","c/d"]}}"#,
-            #"{"metadata":{"name":"web-1","namespace":"shop","uid":"a"}}"#,
-        ]
-        try await StubAPI.withClient(["GET /api/v1/pods": [.list("Pod", pods)]]) { client, api in
-            let found = try await client.terminations(on: "n1")
-            #expect(found.map(\.pod.name) == ["web-2"])
-            #expect(found.first?.finalizers == ["a/b", "c/d"])
-            #expect(found.first?.deadline == Instant(text: "2026-11-25T10:00:00Z"))
-            #expect(api.requests("GET /api/v1/pods").last?.query == "fieldSelector=spec.nodeName%3Dn1")
-        }
+        let ending = object(
+            "web-2",
+            #""uid":"b","deletionTimestamp":"2026-11-25T10:00:00Z","finalizers":["a/b","c/d"]"#
+        )
+        let script: Script = ["GET /api/v1/pods": [.list("Pod", [ending, object("web-1", #""uid":"a""#)])]]
+        let call = try await StubAPI.call(script) { try await $0.terminations(on: "n1") }
+        let found = try call.value
+        #expect(found.map(\.pod.name) == ["web-2"] && found.first?.finalizers == ["a/b", "c/d"])
+        #expect(found.first?.deadline == Instant(text: "2026-11-25T10:00:00Z"))
+        #expect(call.api.requests("GET /api/v1/pods").last?.query == "fieldSelector=spec.nodeName%3Dn1")
     }
 }

@@ -109,10 +109,7 @@ struct TwinReadingTests {
     }
 
     @Test func `replicas are known to be twins, and other pods are not`() throws {
-        let other = Self.first.replacing("web-5d-aaaaa", with: "web-5d-bbbbb").replacing(
-            "\"node-1\"",
-            with: "\"node-22\""
-        )
+        let other = Self.first.replacing("-aaaaa", with: "-bbbbb").replacing("node-1", with: "node-22")
         let grown = other.replacing("\"100m\"", with: "\"300m\"")
         let text = Array([Self.first, other, grown].joined(separator: "\n").utf8)
         let pods = try text.withUnsafeBufferPointer { buffer in

@@ -21,11 +21,7 @@ import Testing
         ("fd00::/8", "https://[fd00::1]", false), (":443,,", "https://api.corp.example", true),
         ("", "https://localhost:6443", false), ("", "https://127.0.0.2", false), ("", "https://[::1]", false),
     ])
-    func `a server is reached through the proxy as kubectl reaches it`(
-        list: String,
-        url: String,
-        isProxied: Bool
-    ) throws {
+    func `a proxy is used as kubectl uses it`(list: String, url: String, isProxied: Bool) throws {
         let environment = ["HTTPS_PROXY": "http://proxy:3128", "http_proxy": "http://proxy:3128", "NO_PROXY": list]
         let proxy = WebProxy.named(for: try #require(URL(string: url)), in: environment)
         #expect((proxy != nil) == isProxied)

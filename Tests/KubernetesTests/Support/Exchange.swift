@@ -1,3 +1,4 @@
+import ClusterModel
 import Foundation
 import Testing
 
@@ -5,12 +6,8 @@ import Testing
 ///
 /// Long lists and watches are shortened: some of their items, each as it was.
 struct Exchange: Decodable, Sendable, CustomTestStringConvertible {
-    var name: String
-    var method: String
-    var path: String
-    var status: String
+    var name, method, path, status, watch: String
     var headers: [String: String]
-    var watch: String
     var body: String?
     /// The body where it is no text.
     var base64: String?
@@ -23,11 +20,11 @@ struct Exchange: Decodable, Sendable, CustomTestStringConvertible {
     /// The last part of the path.
     var last: String { String(place.split(separator: "/").last ?? "") }
 
-    /// The part after `/namespaces/NAMESPACE/pods/`.
-    var pod: (namespace: String, name: String)? {
+    /// What follows `/namespaces/` and `/pods/`.
+    var pod: PodID? {
         let parts = place.split(separator: "/").map(String.init)
         guard parts.count >= 6, parts[2] == "namespaces", parts[4] == "pods" else { return nil }
-        return (parts[3], parts[5])
+        return PodID(namespace: parts[3], name: parts[5])
     }
 
     var answer: StubAnswer {

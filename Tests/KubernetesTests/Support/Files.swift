@@ -1,24 +1,39 @@
+import ClusterModel
 import Foundation
+import Testing
+
+@testable import Kubernetes
 
 /// The folder of this target, where its recordings and snapshots lie.
 let testFolder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
 
-/// A folder that is gone after the test.
-struct ScratchFolder {
-    let url: URL
+/// A folder that is made with its first file, and gone with its owner. A suite that has one gives each test a new one.
+final class ScratchFolder: Sendable {
+    let url = FileManager.default.temporaryDirectory.appendingPathComponent("evenkeel-\(UUID().uuidString)")
 
-    static func use<Value>(_ body: (ScratchFolder) async throws -> Value) async throws -> Value {
-        let url = FileManager.default.temporaryDirectory.appendingPathComponent("evenkeel-\(UUID().uuidString)")
-        try FileManager.default.createDirectory(at: url, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(at: url) }
-        return try await body(ScratchFolder(url: url))
-    }
-
-    func path(_ name: String) -> String { url.appendingPathComponent(name).path }
+    deinit { try? FileManager.default.removeItem(at: url) }
 
     @discardableResult
-    func write(_ name: String, _ text: String) throws -> String {
-        try Data(text.utf8).write(to: url.appendingPathComponent(name))
-        return path(name)
+    func write(_ name: String, _ bytes: some Sequence<UInt8>) throws -> String {
+        let file = url.appendingPathComponent(name)
+        try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
+        try Data(bytes).write(to: file)
+        return file.path
+    }
+
+    @discardableResult
+    func write(_ name: String, _ text: String) throws -> String { try write(name, Array(text.utf8)) }
+
+    /// Reads a snapshot from files with these texts.
+    func snapshot(_ texts: String...) throws -> Cluster {
+        try SnapshotReader.read(paths: texts.enumerated().map { try write("\($0).json", $1) })
+    }
+
+    /// The one line with which a snapshot of these bytes is refused; its file is called FILE there.
+    func refusal(of bytes: some Sequence<UInt8>) throws -> String {
+        let path = try write("0.json", bytes)
+        let error = try #require(throws: SnapshotError.self) { try SnapshotReader.read(paths: [path]) }
+        #expect(!error.description.contains("\n"))
+        return error.description.replacing(path, with: "FILE")
     }
 }

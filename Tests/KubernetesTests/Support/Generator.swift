@@ -1,22 +1,16 @@
-/// Seeded damage: the same seed does the same (SplitMix64).
-struct Generator: RandomNumberGenerator {
-    private var state: UInt64
+import TestSupport
 
-    init(seed: UInt64) { state = seed }
+/// Seeded damage: the same seed does the same.
+struct Generator {
+    private var random: SplitMix
 
-    mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var mixed = (state ^ state >> 30) &* 0xBF58_476D_1CE4_E5B9
-        mixed = (mixed ^ mixed >> 27) &* 0x94D0_49BB_1331_11EB
-        return mixed ^ mixed >> 31
-    }
+    init(seed: UInt64) { random = SplitMix(seed: seed) }
 
-    mutating func below(_ bound: Int) -> Int { Int.random(in: 0..<max(1, bound), using: &self) }
+    private mutating func below(_ bound: Int) -> Int { Int.random(in: 0..<max(1, bound), using: &random) }
 
     private static let tokens: [String] = [
         "null", "true", "[]", "{}", "\"\"", "-1", "1e999", "99999999999999999999", "0.5", "\"100E\"", "\"-1Gi\"", "[[",
-        "}",
-        "]", "{", "\"", ",", ":", "\\", "\\u", "\"\\ud800\"", "\"Pod\"", "\"List\"", "\"items\":", "\"name\":",
+        "}", "]", "{", "\"", ",", ":", "\\", "\\u", "\"\\ud800\"", "\"Pod\"", "\"List\"", "\"items\":", "\"name\":",
         "\u{FEFF}",
     ]
 
@@ -28,7 +22,7 @@ struct Generator: RandomNumberGenerator {
             let stretch = place..<min(bytes.count, place + 1 + below(40))
             switch below(7) {
             case 0: bytes[place] ^= 1 << UInt8(below(8))
-            case 1: bytes[place] = UInt8(truncatingIfNeeded: next())
+            case 1: bytes[place] = UInt8(truncatingIfNeeded: random.next())
             case 2: bytes.removeSubrange(stretch)
             case 3: bytes.insert(contentsOf: Array(bytes[stretch]), at: below(bytes.count))
             case 4: bytes.removeSubrange(place...)
@@ -49,7 +43,7 @@ struct Generator: RandomNumberGenerator {
     /// A sound value of any kind, with the names that the reader looks for.
     mutating func write(into bytes: inout [UInt8], depth: Int) {
         switch below(depth > 5 ? 4 : 7) {
-        case 0: bytes += Array("\(Int64(truncatingIfNeeded: next()))".utf8)
+        case 0: bytes += Array("\(Int64(truncatingIfNeeded: random.next()))".utf8)
         case 1: bytes += Array("null".utf8)
         case 2: bytes += text()
         case 3: bytes += Array(Self.tokens[below(10)].utf8)

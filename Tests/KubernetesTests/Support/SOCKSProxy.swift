@@ -7,13 +7,8 @@ enum SOCKSProxy {
         let server = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { $0.pipeline.addHandler(Greeter(port: port)) }
             .bind(host: "127.0.0.1", port: 0).get()
-        do {
-            try await body(server.localAddress?.port ?? 0)
-            try await server.close()
-        } catch {
-            try? await server.close()
-            throw error
-        }
+        defer { server.close(promise: nil) }
+        try await body(server.localAddress?.port ?? 0)
     }
 
     /// Answers greeting and request, then hands everything over.

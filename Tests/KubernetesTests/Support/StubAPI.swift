@@ -5,6 +5,9 @@ import TestSupport
 
 @testable import Kubernetes
 
+/// Answers by method and path, the last of each for ever.
+typealias Script = [String: [StubAnswer]]
+
 /// An API server on loopback that answers by a script.
 struct StubAPI: Sendable {
     struct Asked: Sendable {
@@ -32,14 +35,9 @@ struct StubAPI: Sendable {
 
     func requests(_ key: String) -> [Asked] { requests.filter { $0.key == key } }
 
-    /// Serves while `body` runs.
-    ///
-    /// - Parameter script: answers by method and path, the last of each for ever.
-    static func serve<Value>(
-        _ script: [String: [StubAnswer]],
-        _ body: (StubAPI) async throws -> Value
-    ) async throws -> Value {
-        let script = Mutex(script)
+    /// Serves while `body` runs; where the script says nothing, as ``greeting()`` does.
+    static func serve<Value>(_ script: Script = [:], _ body: (StubAPI) async throws -> Value) async throws -> Value {
+        let script = Mutex(try greeting().merging(script) { _, own in own })
         return try await WebServer.serve { asked in
             let key = Asked(asked).key
             let answer = script.withLock { script in
@@ -60,34 +58,18 @@ struct StubAPI: Sendable {
         on host: String = "127.0.0.1",
         _ body: (StubAPI, Int) async throws -> Value
     ) async throws -> Value {
-        try await serve(try greeting()) { api in
-            try await front.serve(to: api.port, on: host) { try await body(api, $0) }
-        }
+        try await serve { api in try await front.serve(to: api.port, on: host) { try await body(api, $0) } }
     }
 
     /// A plain server with a client that has connected.
     static func withClient<Value>(
-        _ script: [String: [StubAnswer]],
+        _ script: Script,
         time: LeapTime = LeapTime(),
         rate: RequestRate = .standard,
         _ body: (KubernetesClient, StubAPI) async throws -> Value
     ) async throws -> Value {
-        try await serve(try greeting().merging(script) { _, own in own }) { api in
-            let client = try await KubernetesClient.connect(
-                api.kubeconfig,
-                userAgent: "test",
-                time: time,
-                rate: rate,
-                jitter: { 1 }
-            )
-            do {
-                let value = try await body(client, api)
-                try await client.shutdown()
-                return value
-            } catch {
-                try? await client.shutdown()
-                throw error
-            }
+        try await serve(script) { api in
+            try await api.kubeconfig.withClient(time: time, rate: rate) { try await body($0, api) }
         }
     }
 
@@ -96,8 +78,8 @@ struct StubAPI: Sendable {
     }
 
     /// What a server that serves `policy/v1` says of itself, and empty lists.
-    static func greeting() throws -> [String: [StubAnswer]] {
-        var script: [String: [StubAnswer]] = [
+    static func greeting() throws -> Script {
+        var script: Script = [
             "GET /version": [try .recorded("version")],
             "GET /apis/policy": [.json("{\"kind\":\"APIGroup\",\"versions\":[{\"groupVersion\":\"policy/v1\"}]}")],
         ]

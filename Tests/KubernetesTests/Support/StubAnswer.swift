@@ -2,6 +2,8 @@ import Foundation
 import NIOHTTP1
 import TestSupport
 
+@testable import Kubernetes
+
 /// What the stub answers with.
 struct StubAnswer: Sendable {
     var status = 200
@@ -23,7 +25,23 @@ struct StubAnswer: Sendable {
         StubAnswer(body: lines.map { $0 + "\n" }.joined(), ends: ends)
     }
 
+    static func version(_ release: String) -> StubAnswer { json(#"{"major":"1","gitVersion":"\#(release)"}"#) }
+
+    static func failure(_ code: Int, _ message: String) -> StubAnswer {
+        json(#"{"kind":"Status","status":"Failure","message":\#(quoted(message)),"code":\#(code)}"#, status: code)
+    }
+
     static let openWatch = stream([], ends: false)
+    static let away = json("{}", status: 503)
+    static let badToken = common("auth-bad-token-401")
+    static let forbidden = common("auth-forbidden-list-nodes-403")
+    static let conflict = common("patch-stale-409")
+    static let timeout = common("patch-timeout-504")
+    static let overloaded = common("list-overloaded-text")
+
+    private static func common(_ name: String) -> StubAnswer {
+        do { return try recorded(name) } catch { preconditionFailure("\(error)") }
+    }
 
     /// A file of the folder Recordings: the status, headers, an empty line, the body.
     static func recorded(_ name: String) throws -> StubAnswer {
