@@ -4,23 +4,17 @@ import Testing
 
 /// The text that stands in state files already: what this release writes, every later one must read.
 struct FormatTests {
-    @Test(arguments: zip(Examples.events, events)) func `an event keeps its form`(event: Event, text: String) throws {
-        #expect(try JSONDecoder().decode(Event.self, from: Data(text.utf8)) == event)
-        #expect(try encoded(event) == text)
-    }
+    @Test(arguments: zip(Examples.events, events))
+    func `an event keeps its form`(event: Event, text: String) throws { try expect(event, is: text) }
 
-    @Test(arguments: zip(Examples.effects, effects)) func `an effect keeps its form`(
-        effect: Effect,
-        text: String
-    ) throws {
-        #expect(try JSONDecoder().decode(Effect.self, from: Data(text.utf8)) == effect)
-        #expect(try encoded(effect) == text)
-    }
+    @Test(arguments: zip(Examples.effects, effects))
+    func `an effect keeps its form`(effect: Effect, text: String) throws { try expect(effect, is: text) }
 
-    private func encoded(_ value: some Encodable) throws -> String {
+    private func expect<Value: Codable & Equatable>(_ value: Value, is text: String) throws {
+        #expect(try JSONDecoder().decode(Value.self, from: Data(text.utf8)) == value)
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return String(decoding: try encoder.encode(value), as: UTF8.self)
+        #expect(String(decoding: try encoder.encode(value), as: UTF8.self) == text)
     }
 
     private static let events = [
