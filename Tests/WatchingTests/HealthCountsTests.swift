@@ -1,11 +1,12 @@
 import ClusterModel
 import Reliability
+import TestSupport
 import Testing
 
 /// The counts that follow changes, against counting the whole picture anew.
 struct HealthCountsTests {
     @Test(arguments: 0..<200) func `following changes gives what a count of everything gives`(seed: UInt64) {
-        var world = RandomWorld(seed: seed)
+        var world = RandomWorld(random: SplitMix(seed: seed))
         var cluster = Cluster(nodes: [])
         var counts = HealthCounts(cluster)
         var known: [HealthReading.Subject: HealthReading] = [:]
@@ -41,18 +42,9 @@ struct HealthCountsTests {
 
     @Test func `a budget keeps what it kept while no pod is left, and none where none is wanted`() {
         let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
-        let budget = DisruptionBudget(
-            id: BudgetID(namespace: "shop", name: "web"),
-            selector: LabelSelector(matchLabels: ["app": "web"]),
-            rule: .maxUnavailable(.count(1))
-        )
-        let pod = Pod(
-            id: PodID(namespace: "shop", name: "a"),
-            uid: "a",
-            labels: ["app": "web"],
-            ready: true,
-            workload: web
-        )
+        let (id, selector) = (BudgetID(namespace: "shop", name: "web"), LabelSelector(matchLabels: ["app": "web"]))
+        let budget = DisruptionBudget(id: id, selector: selector, rule: .maxUnavailable(.count(1)))
+        let pod = Pod(id: PodID(namespace: "shop", name: "a"), uid: "a", labels: ["app": "web"], workload: web)
         let cluster = Cluster(nodes: [], pods: [pod], workloads: [Workload(id: web, replicas: 3)], budgets: [budget])
         var counts = HealthCounts(cluster)
         func kept() -> HealthReading? { counts.readings.first { $0.subject == .budget(budget.id) } }
@@ -102,17 +94,12 @@ private struct Guards {
 }
 
 private struct RandomWorld {
-    private var state: UInt64
-
-    init(seed: UInt64) { state = seed &* 0x9E37_79B9_7F4A_7C15 | 1 }
+    var random: SplitMix
 
     mutating func change() -> ClusterChange {
         let namespace = ["a", "b"][below(2)]
-        let workload = WorkloadID(
-            kind: ["Deployment", "DaemonSet"][below(2)],
-            namespace: namespace,
-            name: "w\(below(2))"
-        )
+        let kind = ["Deployment", "DaemonSet"][below(2)]
+        let workload = WorkloadID(kind: kind, namespace: namespace, name: "w\(below(2))")
         let pod = PodID(namespace: namespace, name: "p\(below(6))")
         let budget = BudgetID(namespace: namespace, name: "b\(below(2))")
         switch below(9) {
@@ -124,16 +111,9 @@ private struct RandomWorld {
         case 5: return .budgetGone(budget)
         case 6: return .budget(DisruptionBudget(id: budget, selector: selector(), rule: .minAvailable(.percent(50))))
         default:
-            return .pod(
-                Pod(
-                    id: pod,
-                    uid: "u\(below(2))",
-                    labels: ["app": "\(below(2))"],
-                    phase: below(5) == 0 ? .succeeded : .running,
-                    ready: below(3) > 0,
-                    workload: below(4) == 0 ? nil : workload
-                )
-            )
+            var made = Pod(id: pod, uid: "u\(below(2))", labels: ["app": "\(below(2))"], ready: below(3) > 0)
+            (made.phase, made.workload) = (below(5) == 0 ? .succeeded : .running, below(4) == 0 ? nil : workload)
+            return .pod(made)
         }
     }
 
@@ -141,10 +121,5 @@ private struct RandomWorld {
         below(5) == 0 ? nil : LabelSelector(matchLabels: below(3) == 0 ? [:] : ["app": "\(below(2))"])
     }
 
-    private mutating func below(_ limit: Int) -> Int {
-        state ^= state << 13
-        state ^= state >> 7
-        state ^= state << 17
-        return Int(state % UInt64(limit))
-    }
+    private mutating func below(_ limit: Int) -> Int { random.below(limit) }
 }

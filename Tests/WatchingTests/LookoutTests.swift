@@ -5,126 +5,115 @@ import TestSupport
 import Testing
 
 struct LookoutTests {
-    private static let start = HandTime().now
+    private let time = HandTime()
 
     /// The observations in words, with the seconds that they speak of.
-    private static func words(_ observation: ClusterObservation?) -> String {
-        switch observation {
-        case .snapshot: "snapshot"
-        case .change, .relisted: "change"
-        case .answered(let moment): "answered at \(moment.since(start).seconds)"
-        case .interrupted(_, let since): "interrupted since \(since.map { "\($0.since(start).seconds)" } ?? "now")"
-        case nil: "end"
+    private struct Listener {
+        var observations: Lookout.Stream.Iterator
+
+        mutating func expect(_ expected: String..., sourceLocation: SourceLocation = #_sourceLocation) async throws {
+            for words in expected {
+                let seen = Self.words(try await observations.next(isolation: #isolation))
+                #expect(seen == words, sourceLocation: sourceLocation)
+            }
+        }
+
+        private static func words(_ observation: ClusterObservation?) -> String {
+            switch observation {
+            case .snapshot: "snapshot"
+            case .change, .relisted: "change"
+            case .answered(let moment): "answered at \(Double(moment.milliseconds) / 1000)"
+            case .interrupted(_, let since):
+                "interrupted since \(since.map { "\(Double($0.milliseconds) / 1000)" } ?? "now")"
+            case nil: "end"
+            }
         }
     }
 
-    /// Follows a quiet cluster: each look at it begins with a snapshot.
-    private static func lookout(
-        _ time: HandTime,
-        _ ask: @escaping @Sendable () async throws -> Void = {}
-    ) -> Lookout {
-        Lookout(time: time, observe: { Lookout.Stream { $0.yield(.snapshot(Cluster(nodes: []))) } }, ask: ask)
+    /// Follows a cluster: the first look brings `news`, each other one a snapshot and no more.
+    private func listen(
+        to news: Lookout.Stream? = nil,
+        ask: @escaping @Sendable () async throws -> Void = {}
+    ) -> Listener {
+        let first = Mutex(news)
+        let lookout = Lookout(
+            time: time,
+            observe: { first.withLock { $0.take() } ?? Lookout.Stream { $0.yield(.snapshot(Cluster(nodes: []))) } },
+            ask: ask
+        )
+        return Listener(observations: lookout.observe().makeAsyncIterator())
     }
 
-    @Test func `a quiet cluster that answers is seen all the while`() async throws {
-        let time = HandTime()
-        var seen = Self.lookout(time).observe().makeAsyncIterator()
-        #expect(try await Self.words(seen.next()) == "snapshot")
-        for second in [5.0, 10, 15, 20, 25] {
-            await time.pass(.seconds(5), whileWaiting: 2)
-            #expect(try await Self.words(seen.next()) == "answered at \(second)")
-        }
+    private func pass(_ seconds: Int, waiting: Int = 2) async {
+        await time.pass(.seconds(seconds), whileWaiting: waiting)
     }
 
-    @Test func `one that answers no more was seen up to its last word, and is looked at anew`() async throws {
-        let time = HandTime()
+    @Test func `a quiet cluster is seen up to its last answer, and then looked at anew`() async throws {
         let isAway = Mutex(false)
-        let lookout = Self.lookout(time) { if isAway.withLock(\.self) { throw ControlError.unreachable("no answer") } }
-        var seen = lookout.observe().makeAsyncIterator()
-        #expect(try await Self.words(seen.next()) == "snapshot")
-        await time.pass(.seconds(5), whileWaiting: 2)
-        #expect(try await Self.words(seen.next()) == "answered at 5.0")
+        var seen = listen { if isAway.withLock(\.self) { throw ControlError.unreachable("no answer") } }
+        try await seen.expect("snapshot")
+        for second in [5.0, 10, 15, 20, 25] {
+            await pass(5)
+            try await seen.expect("answered at \(second)")
+        }
         isAway.withLock { $0 = true }
-        for _ in 0..<4 { await time.pass(.seconds(5), whileWaiting: 2) }
-        #expect(try await Self.words(seen.next()) == "interrupted since 5.0")
-        #expect(try await Self.words(seen.next()) == "snapshot")
+        for _ in 0..<4 { await pass(5) }
+        try await seen.expect("interrupted since 25.0", "snapshot")
+    }
+
+    /// A process that has stood still for so long, and has seen nothing meanwhile.
+    private func afterStandstill(_ seconds: Int) async throws -> Listener {
+        var seen = listen()
+        try await seen.expect("snapshot")
+        await pass(seconds)
+        try await seen.expect("interrupted since 0.0", "snapshot")
+        return seen
     }
 
     @Test func `a process that stood still has seen nothing meanwhile`() async throws {
-        let time = HandTime()
-        var seen = Self.lookout(time).observe().makeAsyncIterator()
-        #expect(try await Self.words(seen.next()) == "snapshot")
-        await time.pass(.seconds(40), whileWaiting: 2)
-        #expect(try await Self.words(seen.next()) == "interrupted since 0.0")
-        #expect(try await Self.words(seen.next()) == "snapshot")
+        _ = try await afterStandstill(40)
     }
 
     /// As with the proof of a big wave on a machine with one core.
     @Test func `a process that is busy again and again gets used to it`() async throws {
-        let time = HandTime()
-        var seen = Self.lookout(time).observe().makeAsyncIterator()
-        #expect(try await Self.words(seen.next()) == "snapshot")
-        await time.pass(.seconds(20), whileWaiting: 2)
-        #expect(try await Self.words(seen.next()) == "interrupted since 0.0")
-        #expect(try await Self.words(seen.next()) == "snapshot")
-        await time.pass(.seconds(20), whileWaiting: 2)
-        #expect(try await Self.words(seen.next()) == "answered at 40.0")
+        var seen = try await afterStandstill(20)
+        await pass(20)
+        try await seen.expect("answered at 40.0")
     }
 
     @Test func `who has heard well for a while notices the next silence as early as at first`() async throws {
-        let time = HandTime()
-        var seen = Self.lookout(time).observe().makeAsyncIterator()
-        #expect(try await Self.words(seen.next()) == "snapshot")
-        await time.pass(.seconds(20), whileWaiting: 2)
-        #expect(try await Self.words(seen.next()) == "interrupted since 0.0")
-        #expect(try await Self.words(seen.next()) == "snapshot")
+        var seen = try await afterStandstill(20)
         for beat in 1...121 {
-            await time.pass(.seconds(5), whileWaiting: 2)
-            #expect(try await Self.words(seen.next()) == "answered at \(20.0 + 5 * Double(beat))")
+            await pass(5)
+            try await seen.expect("answered at \(20.0 + 5 * Double(beat))")
         }
-        await time.pass(.seconds(20), whileWaiting: 2)
-        #expect(try await Self.words(seen.next()) == "interrupted since 625.0")
+        await pass(20)
+        try await seen.expect("interrupted since 625.0")
     }
 
     @Test func `a server that answers each question late is seen all the while`() async throws {
-        let time = HandTime()
         let (news, tell) = Lookout.Stream.makeStream()
-        let lookout = Lookout(
-            time: time,
-            observe: { news },
-            ask: { try await time.sleep(until: time.now + .seconds(12)) }
-        )
-        var seen = lookout.observe().makeAsyncIterator()
-        await time.pass(.seconds(5), whileWaiting: 2)
-        await time.pass(.seconds(5), whileWaiting: 3)
+        var seen = listen(to: news) { [time] in try await time.sleep(until: time.now + .seconds(12)) }
+        await pass(5)
+        await pass(5, waiting: 3)
         tell.yield(.snapshot(Cluster(nodes: [])))
-        #expect(try await Self.words(seen.next()) == "snapshot")
-        await time.pass(.seconds(5), whileWaiting: 4)
+        try await seen.expect("snapshot")
+        await pass(5, waiting: 4)
         for second in [5.0, 10, 15, 20, 25] {
-            await time.pass(.seconds(2), whileWaiting: 5)
-            #expect(try await Self.words(seen.next()) == "answered at \(second)")
-            await time.pass(.seconds(3), whileWaiting: 4)
+            await pass(2, waiting: 5)
+            try await seen.expect("answered at \(second)")
+            await pass(3, waiting: 4)
         }
     }
 
     /// A link that was dead for a while brings all at once what happened meanwhile.
     @Test func `news that come after a long silence are not taken for present ones`() async throws {
-        let time = HandTime()
         let (news, tell) = Lookout.Stream.makeStream()
-        let looks = Mutex([news])
-        let lookout = Lookout(
-            time: time,
-            observe: {
-                looks.withLock { $0.popLast() } ?? Lookout.Stream { $0.yield(.snapshot(Cluster(nodes: []))) }
-            },
-            ask: {}
-        )
         tell.yield(.snapshot(Cluster(nodes: [])))
-        var seen = lookout.observe().makeAsyncIterator()
-        #expect(try await Self.words(seen.next()) == "snapshot")
+        var seen = listen(to: news)
+        try await seen.expect("snapshot")
         time.leap(.seconds(100))
         tell.yield(.change(.nodeGone("n-1")))
-        #expect(try await Self.words(seen.next()) == "interrupted since 0.0")
-        #expect(try await Self.words(seen.next()) == "snapshot")
+        try await seen.expect("interrupted since 0.0", "snapshot")
     }
 }

@@ -3,20 +3,13 @@ import Playbooks
 import Ports
 import Reliability
 import Synchronization
+import TestSupport
 import Testing
 import Watching
 
 struct ProbeRunnerTests {
-    private static let probe = ProbeSettings(
-        workload: "shop/web",
-        name: "port",
-        target: .tcp(host: "h", port: 1),
-        interval: .milliseconds(500)
-    )
-
     @Test func `what is looked at every half second is written as times up and down`() async throws {
-        let prober = ScriptedProber([.good, .good, .failed, .failed, .good, .good, .missed, .good])
-        let log = try await Self.run(prober)
+        let log = try await run([.good, .good, .failed, .failed, .good, .good, .missed, .good])
         #expect(log.id == ProbeID(workload: "shop/web", name: "port", source: "tcp", interval: .milliseconds(500)))
         #expect(log.spans.map(\.isUp) == [true, false, true, true])
         #expect(log.spans.map { $0.end.since($0.start) } == [1000, 1000, 1000, 0].map { .milliseconds($0) })
@@ -26,15 +19,14 @@ struct ProbeRunnerTests {
     }
 
     @Test func `a failure that our own clock noticed late is a look that was missed`() async throws {
-        let prober = ScriptedProber([.good, .late, .good])
-        let log = try await Self.run(prober)
+        let log = try await run([.good, .late, .good])
         #expect(log.looks?.failed == 0 && log.looks?.missed == 1)
         #expect(log.spans.map(\.isUp) == [true, true])
     }
 
     @Test func `one for Prometheus is not looked at`() async throws {
         let series = ProbeSettings(
-            workload: "shop/web",
+            workload: "a/b",
             name: "up",
             target: .prometheus(query: "up", server: "http://p", atLeast: 1)
         )
@@ -45,15 +37,19 @@ struct ProbeRunnerTests {
     }
 
     /// Runs until the script is played.
-    private static func run(_ prober: ScriptedProber) async throws -> ProbeMemory {
-        let log = ProbeMemory()
+    private func run(_ answers: [ScriptedProber.Answer]) async throws -> ProbeMemory {
+        let (prober, log, interval) = (ScriptedProber(answers), ProbeMemory(), Duration.milliseconds(500))
+        let probe = ProbeSettings(
+            workload: "shop/web",
+            name: "port",
+            target: .tcp(host: "h", port: 1),
+            interval: interval
+        )
         let runner = ProbeRunner([probe], prober: prober, log: log, time: prober.time, beat: .seconds(3600))
-        await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await runner.run() }
-            await prober.played()
-            group.cancelAll()
-            while let result = await group.nextResult() { _ = result }
-        }
+        let work = Task { try await runner.run() }
+        await prober.played()
+        work.cancel()
+        _ = await work.result
         try await runner.finish()
         return log
     }
@@ -91,7 +87,7 @@ private final class ScriptedProber: Prober {
 
 /// Goes on to the next moment that is slept for once the look of this one is over; so looks are one after the other.
 private final class StepTime: Timepiece {
-    private let moment = Mutex(WatchScene.at(0))
+    private let moment = Mutex(at(0))
     private let turns = AsyncStream<Void>.makeStream()
 
     init() { turns.continuation.yield() }
@@ -102,12 +98,7 @@ private final class StepTime: Timepiece {
     func next() { turns.continuation.yield() }
 
     func sleep(until instant: Instant) async throws {
-        if instant.since(now) > .seconds(60) {
-            let (stream, end) = AsyncStream<Never>.makeStream()
-            for await _ in stream {}
-            end.finish()
-            try Task.checkCancellation()
-        }
+        if instant.since(now) > .seconds(60) { try await HandTime().sleep(until: instant) }
         for await _ in turns.stream { break }
         try Task.checkCancellation()
         moment.withLock { $0 = max($0, instant) }

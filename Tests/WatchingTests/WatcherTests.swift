@@ -8,16 +8,14 @@ import Watching
 
 struct WatcherTests {
     private static let ready = WatchScene.cluster(["n-1", "n-2"])
+    private let log = MemoryLog()
 
     @Test func `an API that goes away and comes back leaves two spans`() async throws {
-        let control = ScriptedControl([
-            [
-                .snapshot(Self.ready), .change(.node(WatchScene.node("n-1", ready: false))),
-                .interrupted(reason: "connection lost"), .snapshot(WatchScene.cluster(["n-2"])),
-            ]
-        ])
-        let log = MemoryLog()
-        try await Self.watch(control, log) { $0 == 2 }
+        let away: [ClusterObservation] = [
+            .change(.node(WatchScene.node("n-1", ready: false))), .interrupted(reason: "lost"),
+        ]
+        let control = ScriptedControl([[.snapshot(Self.ready)] + away + [.snapshot(WatchScene.cluster(["n-2"]))]])
+        try await watch(control, looks: 2)
         #expect(log.spans.count == 2)
         #expect(log.healthy("n-1") == [1, 0])
         #expect(log.healthy("n-2") == [1])
@@ -25,52 +23,43 @@ struct WatcherTests {
 
     @Test func `a watch that fails after it had looked is begun again`() async throws {
         let control = ScriptedControl([[.snapshot(Self.ready)], [.snapshot(Self.ready)]])
-        let log = MemoryLog()
-        try await Self.watch(control, log) { $0 == 2 }
+        try await watch(control, looks: 2)
         #expect(log.spans.count == 2)
         #expect(log.healthy("n-1") == [1], "what did not change is not written again")
     }
 
     @Test func `a silence that is told of late is no part of the time before it`() async throws {
-        let control = ScriptedControl([
-            [
-                .snapshot(Self.ready), .interrupted(reason: "silence", since: WatchScene.at(0)), .snapshot(Self.ready),
-            ]
-        ])
-        let log = MemoryLog()
-        try await Self.watch(control, log, time: TickingTime()) { $0 == 2 }
+        let silence = ClusterObservation.interrupted(reason: "silence", since: at(0))
+        let control = ScriptedControl([[.snapshot(Self.ready), silence, .snapshot(Self.ready)]])
+        try await watch(control, time: TickingTime(), looks: 2)
         #expect(log.spans.count == 2)
         #expect(log.ends.first == log.spans.first)
     }
 
-    @Test(arguments: [true, false]) func `a watcher that is ended has seen the cluster up to its last answer`(
-        answers: Bool
-    ) async throws {
-        let log = MemoryLog()
+    @Test(arguments: [true, false])
+    func `a watcher that is ended has seen the cluster up to its last answer`(answers: Bool) async throws {
         let ask: @Sendable () async throws -> Void = { if !answers { throw ControlError.unreachable("no answer") } }
         let control = ScriptedControl([[.snapshot(Self.ready)]])
-        try await Self.watch(control, log, time: TickingTime(), ask: ask) { $0 == 1 }
+        try await watch(control, time: TickingTime(), ask: ask, looks: 1)
         let (begin, end) = (try #require(log.spans.first), try #require(log.ends.first))
         #expect(answers ? end > begin : end == begin)
     }
 
     @Test func `a clock that is set right during a watch counts from then on`() async throws {
         let control = ScriptedControl([[.snapshot(Self.ready)], [.snapshot(Self.ready)]], endsBetween: false)
-        let log = MemoryLog()
         let shift: @Sendable () -> Duration = { log.spans.isEmpty ? .zero : .seconds(-300_000_000) }
-        try await Self.watch(control, log, shift: shift, beat: .seconds(1)) { $0 == 2 }
+        try await watch(control, shift: shift, beat: .seconds(1), looks: 2)
         let (first, second) = (try #require(log.spans.first), try #require(log.spans.last))
         #expect(log.spans.count == 2)
         #expect(second < first)
     }
 
     @Test func `a watcher says at once that its log holds later times already`() async throws {
-        let log = MemoryLog()
-        let end = WatchScene.at(7260)
-        let span = try await log.beginSpan([], at: WatchScene.at(7200))
+        let end = at(7260)
+        let span = try await log.beginSpan([], at: at(7200))
         try await log.extendSpan(span, with: [], until: end)
         let (news, tell) = AsyncStream<WatchNews>.makeStream()
-        let time = LeapTime(at: WatchScene.at(0), longest: .seconds(2))
+        let time = LeapTime(at: at(0), longest: .seconds(2))
         let watcher = Watcher(control: ScriptedControl([[.snapshot(Self.ready)]]), log: log, time: time) {
             tell.yield($0)
         }
@@ -78,7 +67,7 @@ struct WatcherTests {
         let first = await news.first { _ in true }
         work.cancel()
         _ = await work.result
-        #expect(first == .taken(Interval(from: WatchScene.at(7200), to: end)))
+        #expect(first == .taken(Interval(from: at(7200), to: end)))
     }
 
     @Test func `one that was never let in ends with the reason`() async {
@@ -86,30 +75,23 @@ struct WatcherTests {
         await #expect(throws: ControlError.unreachable("gone")) { try await watcher.run() }
     }
 
-    /// Watches until it has looked so often that `enough` holds.
-    private static func watch(
+    /// Watches until it has looked so often.
+    private func watch(
         _ control: ScriptedControl,
-        _ log: MemoryLog,
         time: some Timepiece = LeapTime(longest: .seconds(2)),
         ask: (@Sendable () async throws -> Void)? = nil,
         shift: @escaping @Sendable () -> Duration = { .zero },
         beat: Duration = .seconds(5),
-        until enough: @escaping @Sendable (Int) -> Bool
+        looks: Int
     ) async throws {
         let (news, tell) = AsyncStream<WatchNews>.makeStream()
         let watcher = Watcher(control: control, ask: ask, shift: shift, log: log, time: time, beat: beat) {
             tell.yield($0)
         }
-        await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await watcher.run() }
-            var looks = 0
-            for await item in news {
-                if case .looking = item { looks += 1 }
-                if enough(looks) { break }
-            }
-            group.cancelAll()
-            while let result = await group.nextResult() { _ = result }
-        }
+        let work = Task { try await watcher.run() }
+        _ = await news.filter { if case .looking = $0 { true } else { false } }.dropFirst(looks - 1).first { _ in true }
+        work.cancel()
+        _ = await work.result
         try await watcher.finish()
     }
 }
@@ -117,7 +99,6 @@ struct WatcherTests {
 /// Plays one list of observations after the other; each ends as if the server were gone, the last one by waiting.
 private final class ScriptedControl: ClusterControl {
     private let scripts: Mutex<[[ClusterObservation]]>
-
     private let endsBetween: Bool
 
     /// - Parameter endsBetween: without it each list ends by waiting.
@@ -144,8 +125,6 @@ private final class ScriptedControl: ClusterControl {
     func uncordon(node: String, owner: String) async throws -> UncordonOutcome { throw Unasked() }
     func evict(pod: PodID, uid: String) async throws -> EvictionOutcome { throw Unasked() }
     func delete(pod: PodID, uid: String) async throws -> EvictionOutcome { throw Unasked() }
-    func mark(node: String, owner: String) async throws { throw Unasked() }
-    func unmark(node: String) async throws { throw Unasked() }
     func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome { throw Unasked() }
     func releaseLease(holder: String) async throws { throw Unasked() }
 
@@ -193,7 +172,7 @@ private final class MemoryLog: ObservationLog {
 
 /// Goes on by a second each time that somebody looks at it; whoever waits, waits until cancelled.
 private final class TickingTime: Timepiece {
-    private let moment = Mutex(WatchScene.at(0))
+    private let moment = Mutex(at(0))
 
     var now: Instant {
         moment.withLock { moment in
@@ -202,10 +181,5 @@ private final class TickingTime: Timepiece {
         }
     }
 
-    func sleep(until instant: Instant) async throws {
-        let (stream, end) = AsyncStream<Never>.makeStream()
-        for await _ in stream {}
-        end.finish()
-        try Task.checkCancellation()
-    }
+    func sleep(until instant: Instant) async throws { try await HandTime().sleep(until: instant) }
 }
