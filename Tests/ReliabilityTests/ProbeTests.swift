@@ -4,49 +4,38 @@ import TestSupport
 import Testing
 
 struct ProbeTests {
-    private static let second = Duration.seconds(1)
+    private let good = ProbeLook.good(.zero)
 
-    private static func fold(_ looks: [(Int64, ProbeLook)], every interval: Duration = second) -> [ProbeSpan] {
+    private func fold(_ looks: [(Int64, ProbeLook)], every interval: Duration = .seconds(1)) -> [ProbeSpan] {
         var fold = ProbeFold(every: interval)
         for (at, look) in looks { fold.take(look, at: Instant(milliseconds: at)) }
         return fold.changes()
     }
 
-    private static func span(_ start: Int64, _ end: Int64, _ isUp: Bool, lead: Int64 = 0) -> ProbeSpan {
-        ProbeSpan(
-            start: Instant(milliseconds: start),
-            end: Instant(milliseconds: end),
-            isUp: isUp,
-            lead: .milliseconds(lead)
-        )
+    private func span(_ start: Int64, _ end: Int64, _ isUp: Bool, lead: Int64 = 0) -> ProbeSpan {
+        let (start, end) = (Instant(milliseconds: start), Instant(milliseconds: end))
+        return ProbeSpan(start: start, end: end, isUp: isUp, lead: .milliseconds(lead))
     }
 
     @Test func `it is down from the first failed look to the first good one, and led in by the last good one`() {
-        let spans = Self.fold([
-            (0, .good(.zero)), (1000, .good(.zero)), (2010, .failed), (3000, .failed), (4020, .good(.zero)),
-            (5000, .good(.zero)),
-        ])
-        #expect(
-            spans == [Self.span(0, 2010, true), Self.span(2010, 4020, false, lead: 1010), Self.span(4020, 5000, true)]
-        )
+        let spans = fold([(0, good), (1000, good), (2010, .failed), (3000, .failed), (4020, good), (5000, good)])
+        #expect(spans == [span(0, 2010, true), span(2010, 4020, false, lead: 1010), span(4020, 5000, true)])
     }
 
     @Test func `a look that comes later than two intervals leaves a gap, and no downtime`() {
-        let spans = Self.fold([(0, .failed), (1000, .failed), (3001, .failed), (4000, .good(.zero))])
-        #expect(spans == [Self.span(0, 1000, false), Self.span(3001, 4000, false), Self.span(4000, 4000, true)])
-        #expect(Self.fold([(0, .failed), (2000, .good(.zero))]).first == Self.span(0, 2000, false))
+        let spans = fold([(0, .failed), (1000, .failed), (3001, .failed), (4000, good)])
+        #expect(spans == [span(0, 1000, false), span(3001, 4000, false), span(4000, 4000, true)])
+        #expect(fold([(0, .failed), (2000, good)]).first == span(0, 2000, false))
     }
 
     @Test func `a missed look breaks off what is known, and the next good one leads nothing in`() {
-        let spans = Self.fold([(0, .good(.zero)), (1000, .missed), (2000, .failed), (3000, .good(.zero))])
-        #expect(spans == [Self.span(0, 1000, true), Self.span(2000, 3000, false), Self.span(3000, 3000, true)])
+        let spans = fold([(0, good), (1000, .missed), (2000, .failed), (3000, good)])
+        #expect(spans == [span(0, 1000, true), span(2000, 3000, false), span(3000, 3000, true)])
     }
 
     @Test func `a clock that is set back lives no second twice`() {
-        let spans = Self.fold([(5000, .good(.zero)), (1000, .failed), (2000, .failed), (6000, .good(.zero))])
-        #expect(
-            spans == [Self.span(5000, 5000, true), Self.span(5000, 6000, false, lead: 0), Self.span(6000, 6000, true)]
-        )
+        let spans = fold([(5000, good), (1000, .failed), (2000, .failed), (6000, good)])
+        #expect(spans == [span(5000, 5000, true), span(5000, 6000, false, lead: 0), span(6000, 6000, true)])
     }
 
     @Test func `looks that overlap count in the order in which they were begun`() {
@@ -54,7 +43,7 @@ struct ProbeTests {
         let numbers = (0..<4).map { queue.begin(at: moment(Int64($0))) }
         #expect(queue.end(numbers[1], .failed).isEmpty)
         #expect(queue.end(numbers[2], .missed).isEmpty)
-        #expect(queue.end(numbers[0], .good(.zero)).map(\.look) == [.good(.zero), .failed, .missed])
+        #expect(queue.end(numbers[0], good).map(\.look) == [.good(.zero), .failed, .missed])
         let last = queue.begin(at: moment(9))
         #expect(queue.end(last, .failed).isEmpty)
         #expect(queue.end(numbers[3], .failed).map(\.at) == [moment(3), moment(9)])
@@ -76,11 +65,9 @@ struct ProbeTests {
             let at = due + Int64(random.below(90))
             return (at, isUp(at) ? .good(.milliseconds(1)) : .failed)
         }
-        let spans = Self.fold(looks, every: .milliseconds(interval))
-        let record = ProbeRecord(
-            ProbeID(workload: "a/b", name: "n", source: "tcp", interval: .milliseconds(interval)),
-            sources: [spans]
-        )
+        let spans = fold(looks, every: .milliseconds(interval))
+        let id = ProbeID(workload: "a/b", name: "n", source: "tcp", interval: .milliseconds(interval))
+        let record = ProbeRecord(id, sources: [spans])
         let window = Interval(from: Instant(milliseconds: looks[0].0), to: Instant(milliseconds: looks[199].0))
         let outages = record.timeline.outages(in: window)
         let truth = (looks[0].0..<looks[199].0).count { !isUp($0) }
@@ -97,14 +84,10 @@ struct ProbeTests {
     }
 
     @Test func `what two processes saw of one probe counts once`() {
-        let id = ProbeID(workload: "a/b", name: "n", source: "http", interval: Self.second)
-        let record = ProbeRecord(
-            id,
-            sources: [
-                [Self.span(0, 5000, true), Self.span(5000, 8000, false, lead: 1000), Self.span(8000, 9000, true)],
-                [Self.span(4000, 5500, true), Self.span(5500, 7500, false, lead: 1000), Self.span(7500, 12_000, true)],
-            ]
-        )
+        let id = ProbeID(workload: "a/b", name: "n", source: "http", interval: .seconds(1))
+        let one = [span(0, 5000, true), span(5000, 8000, false, lead: 1000), span(8000, 9000, true)]
+        let other = [span(4000, 5500, true), span(5500, 7500, false, lead: 1000), span(7500, 12_000, true)]
+        let record = ProbeRecord(id, sources: [one, other])
         let window = Interval(from: moment(0), to: moment(12))
         #expect(record.timeline.observed(in: window).duration == .seconds(12))
         let outages = record.timeline.outages(in: window)
@@ -114,12 +97,10 @@ struct ProbeTests {
 }
 
 struct LatencyTests {
-    @Test(arguments: UInt64(1)...100) func `percentiles are those of the sorted times, and never flatter`(seed: UInt64)
-    {
+    @Test(arguments: UInt64(1)...100)
+    func `percentiles are those of the sorted times, and never flatter`(seed: UInt64) {
         var random = SplitMix(seed: seed)
-        let times = (0..<(1 + random.below(400))).map { _ in
-            Int64(random.next() >> UInt64(24 + random.below(38)))
-        }
+        let times = (0..<(1 + random.below(400))).map { _ in Int64(random.next() >> UInt64(24 + random.below(38))) }
         var histogram = LatencyHistogram()
         for time in times { histogram.record(.microseconds(time)) }
         let sorted = times.sorted()

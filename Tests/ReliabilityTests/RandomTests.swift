@@ -8,12 +8,8 @@ struct RandomTests {
     @Test(arguments: UInt64(1)...400) func `the intervals agree with counting milliseconds`(seed: UInt64) {
         var random = SplitMix(seed: seed)
         let steps = (0..<random.below(9)).map { _ in
-            HealthTimeline.Step(
-                at: Instant(milliseconds: Int64(random.below(80)) - 20),
-                healthy: random.below(3),
-                wanted: random.below(3),
-                observed: random.below(4) != 0
-            )
+            let at = Instant(milliseconds: Int64(random.below(80)) - 20)
+            return Step(at: at, healthy: random.below(3), wanted: random.below(3), observed: random.below(4) != 0)
         }
         let start = Int64(random.below(30)) - 10
         let end = start + Int64(random.below(60))
@@ -35,10 +31,8 @@ struct RandomTests {
         var random = SplitMix(seed: seed)
         let intervals = (0..<random.below(8)).map { _ in
             let start = Int64(random.below(50))
-            return Interval(
-                from: Instant(milliseconds: start),
-                to: Instant(milliseconds: start + Int64(random.below(20)) - 3)
-            )
+            let end = start + Int64(random.below(20)) - 3
+            return Interval(from: Instant(milliseconds: start), to: Instant(milliseconds: end))
         }
         let covered = (0..<100).count { millisecond in
             intervals.contains { $0.start.milliseconds <= millisecond && millisecond < $0.end.milliseconds }
@@ -61,10 +55,10 @@ private struct Stepping {
     var unobserved = 0
     var outages = 0
 
-    init(_ steps: [HealthTimeline.Step], from start: Int64, to end: Int64) {
+    init(_ steps: [Step], from start: Int64, to end: Int64) {
         var isInOutage = false
         for millisecond in start..<end {
-            var current: HealthTimeline.Step?
+            var current: Step?
             for step in steps where step.at.milliseconds <= millisecond {
                 if step.at >= current?.at ?? step.at { current = step }
             }

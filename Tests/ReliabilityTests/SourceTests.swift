@@ -69,13 +69,8 @@ struct SourceTests {
 }
 
 struct ErrorBudgetTests {
-    private static let tally = Tally(
-        own: HealthTimeline([
-            step(0, 1, 1), step(100, 0, 1), step(104, 1, 1), step(500, 0, 1), step(501, 1, 1),
-        ]),
-        window: span(0, 1000),
-        maintenance: [span(90, 110)]
-    )
+    private static let own = [step(0, 1, 1), step(100, 0, 1), step(104, 1, 1), step(500, 0, 1), step(501, 1, 1)]
+    private static let tally = Tally(own: HealthTimeline(own), window: span(0, 1000), maintenance: [span(90, 110)])
 
     @Test func `an objective allows its share of the whole window, however much of it was observed`() {
         let objective = Objective(availability: 0.99, window: .seconds(1000))

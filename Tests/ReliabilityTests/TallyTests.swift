@@ -14,8 +14,8 @@ struct TallyTests {
         let window = start..<(start + 1 + Int64(random.below(60)))
 
         let tally = Tally(
-            own: .merged(own.map { HealthTimeline($0.map(\.step)) }),
-            budgets: budgets.map { HealthTimeline($0.map(\.step)) },
+            own: .merged(own.map { HealthTimeline($0) }),
+            budgets: budgets.map { HealthTimeline($0) },
             window: span(window.lowerBound, window.upperBound),
             maintenance: maintenance.map { span($0.lowerBound, $0.upperBound) }
         )
@@ -37,11 +37,8 @@ struct TallyTests {
     }
 
     @Test func `tallies of two things add up`() {
-        let one = Tally(
-            own: HealthTimeline([step(0, 0, 1), step(10, 1, 1), step(50, 0, 1), step(60, 1, 1)]),
-            window: span(0, 100),
-            maintenance: [span(45, 70)]
-        )
+        let twice = HealthTimeline([step(0, 0, 1), step(10, 1, 1), step(50, 0, 1), step(60, 1, 1)])
+        let one = Tally(own: twice, window: span(0, 100), maintenance: [span(45, 70)])
         let other = Tally(own: HealthTimeline([step(0, 1, 1)]), window: span(0, 300), maintenance: [])
         let both = one + other
         #expect(both.observed == .seconds(400))
@@ -54,12 +51,11 @@ struct TallyTests {
         #expect(both.meanTimeBetweenFailures == .seconds(50))
     }
 
-    @Test(arguments: 0..<1000) func `two parts of a time have the planned and unplanned seconds of the whole`(
-        seed: UInt64
-    ) {
+    @Test(arguments: 0..<1000)
+    func `two parts of a time have the planned and unplanned seconds of the whole`(seed: UInt64) {
         var random = SplitMix(seed: seed)
-        let own = HealthTimeline(Scene.observer(&random).map(\.step))
-        let budgets = (0..<random.below(3)).map { _ in HealthTimeline(Scene.observer(&random).map(\.step)) }
+        let own = HealthTimeline(Scene.observer(&random))
+        let budgets = (0..<random.below(3)).map { _ in HealthTimeline(Scene.observer(&random)) }
         let maintenance = (0..<random.below(4)).map { _ in Scene.interval(&random) }
             .map { span($0.lowerBound, $0.upperBound) }
         let edges = (0..<3).map { _ in Int64(random.below(130)) }.sorted()
@@ -123,26 +119,11 @@ struct TallyTests {
     }
 }
 
-/// What one observer says at a second; nothing of its own choice is wanted or healthy where it cannot look.
-struct Word {
-    var at: Int64
-    var healthy: Int
-    var wanted: Int
-    var observed: Bool
-    var step: HealthTimeline.Step {
-        HealthTimeline.Step(at: moment(at), healthy: healthy, wanted: wanted, observed: observed)
-    }
-}
-
 enum Scene {
-    static func observer(_ random: inout SplitMix) -> [Word] {
+    /// What one observer says, second by second.
+    static func observer(_ random: inout SplitMix) -> [Step] {
         (0..<random.below(12)).map { _ in
-            Word(
-                at: Int64(random.below(120)),
-                healthy: random.below(3),
-                wanted: random.below(4),
-                observed: random.below(4) > 0
-            )
+            step(Int64(random.below(120)), random.below(3), random.below(4), observed: random.below(4) > 0)
         }.sorted { $0.at < $1.at }
     }
 
@@ -169,7 +150,7 @@ struct SecondCount {
     var outages: [Spell] = []
     var delays: [Int64] = []
 
-    init(own: [[Word]], budgets: [[Word]], window: Range<Int64>, maintenance: [Range<Int64>]) {
+    init(own: [[Step]], budgets: [[Step]], window: Range<Int64>, maintenance: [Range<Int64>]) {
         var open = false
         var plannedEnd: Int64 = 0
         var lastUp: Int64?
@@ -229,26 +210,20 @@ struct SecondCount {
         seconds.isEmpty ? nil : seconds.reduce(0, +) * 1000 / Int64(seconds.count)
     }
 
-    private static func state(_ observers: [[Word]], at second: Int64) -> State {
-        var best: Word?
-        for word in observers.compactMap({ $0.last { $0.at <= second } }) where word.observed {
-            guard let known = best else {
-                best = word
-                continue
-            }
-            if word.at > known.at || (word.at == known.at && word.healthy < known.healthy) { best = word }
-        }
-        guard let best else { return .unknown }
+    private static func state(_ observers: [[Step]], at second: Int64) -> State {
+        let words = observers.compactMap { $0.last { $0.at <= moment(second) } }.filter(\.observed)
+        // The newest word counts; of two at once the worse one, then the first.
+        guard let best = words.min(by: { ($1.at, $0.healthy) < ($0.at, $1.healthy) }) else { return .unknown }
         return best.healthy == 0 && best.wanted > 0 ? .down : .up
     }
 
-    private static func isGap(_ observers: [[Word]], at second: Int64) -> Bool {
-        let begun = observers.contains { $0.contains { $0.at <= second } }
+    private static func isGap(_ observers: [[Step]], at second: Int64) -> Bool {
+        let begun = observers.contains { $0.contains { $0.at <= moment(second) } }
         return begun && state(observers, at: second) == .unknown
     }
 
-    private static func isBelow(_ budget: [Word], at second: Int64) -> Bool {
-        guard let word = budget.last(where: { $0.at <= second }), word.observed else { return false }
+    private static func isBelow(_ budget: [Step], at second: Int64) -> Bool {
+        guard let word = budget.last(where: { $0.at <= moment(second) }), word.observed else { return false }
         return word.healthy < word.wanted
     }
 }
