@@ -13,26 +13,21 @@ struct HTTPClientTests {
         HTTPRequest(.GET, url, limit: limit)
     }
 
-    private func trouble(_ body: () async throws -> some Any) async -> HTTPTrouble? {
-        do { _ = try await body() } catch { return error as? HTTPTrouble }
-        return nil
+    /// Serves one answer to every request.
+    private func serve(_ steps: [WebServer.Step], _ body: (WebServer) async throws -> Void) async throws {
+        try await WebServer.serve({ _ in steps }, body)
+    }
+
+    private func trouble(_ request: HTTPRequest, _ way: HTTPWay = HTTPWay(), upTo: Int = 100) async -> HTTPTrouble? {
+        await #expect(throws: HTTPTrouble.self) { try await HTTPClient(way).exchange(request, upTo: upTo) }
     }
 
     @Test func `an answer comes whole, a refusal too, with its headers in lower case`() async throws {
-        try await WebServer.serve { _ in
-            .text("gone", status: 410, ["Retry-After": "7"])
-        } _: { (web) async throws in
-            let headers = [("Authorization", "Bearer x")]
-            let request = HTTPRequest(
-                .PATCH,
-                web.url + "/a?b=c",
-                headers: headers,
-                body: Array("{}".utf8),
-                limit: Self.limit
-            )
+        try await serve(.text("gone", status: 410, ["Retry-After": "7"])) { (web) async throws in
+            var request = HTTPRequest(.PATCH, web.url + "/a?b=c", body: Array("{}".utf8), limit: Self.limit)
+            request.headers = [("Authorization", "Bearer x")]
             let answer = try await HTTPClient().exchange(request)
-            #expect(answer.status == 410)
-            #expect(answer.head.headers["retry-after"] == "7")
+            #expect(answer.status == 410 && answer.head.headers["retry-after"] == "7")
             #expect(answer.bytes == Array("gone".utf8))
             let asked = try #require(web.asked.first)
             #expect(asked.method == "PATCH" && asked.path == "/a?b=c" && asked.body == "{}")
@@ -42,9 +37,7 @@ struct HTTPClientTests {
 
     @Test(arguments: [HTTPRequest.Method.GET, .POST, .PUT, .PATCH, .DELETE], [nil, "", "text"])
     func `each method travels with and without a body`(method: HTTPRequest.Method, body: String?) async throws {
-        try await WebServer.serve { _ in
-            .text("ok")
-        } _: { (web) async throws in
+        try await serve(.text("ok")) { (web) async throws in
             let request = HTTPRequest(method, web.url, body: body.map { Array($0.utf8) }, limit: Self.limit)
             #expect(try await HTTPClient().exchange(request).status == 200)
             #expect(web.asked.map(\.method) == [method.rawValue])
@@ -54,9 +47,7 @@ struct HTTPClientTests {
 
     @Test func `lines are handed over as they come, however they were cut, until nobody wants more`() async throws {
         let pieces = ["on", "e\n\ntwo\nth", "ree\n", "four"].map { WebServer.Step.bytes(Array($0.utf8)) }
-        try await WebServer.serve { _ in
-            [.head(200)] + pieces
-        } _: { (web) async throws in
+        try await serve([.head(200)] + pieces) { (web) async throws in
             var lines: [String] = []
             // The answer never ends.
             try await HTTPClient().stream(Self.get(web.url)) { head, body in
@@ -71,9 +62,7 @@ struct HTTPClientTests {
     }
 
     @Test func `a head is told before anything follows it`() async throws {
-        try await WebServer.serve { _ in
-            [.head(200, ["X-One": "1"])]
-        } _: { (web) async throws in
+        try await serve([.head(200, ["X-One": "1"])]) { (web) async throws in
             let value = try await HTTPClient().stream(Self.get(web.url)) { head, _ in head.headers["x-one"] }
             #expect(value == "1")
         }
@@ -82,9 +71,7 @@ struct HTTPClientTests {
     @Test func `a long answer waits for whoever reads it, and none of it is lost`() async throws {
         let piece = (0..<(1 << 16)).map { UInt8(truncatingIfNeeded: $0) }
         let steps = [.head(200)] + Array(repeating: WebServer.Step.bytes(piece), count: 400) + [.end]
-        try await WebServer.serve { _ in
-            steps
-        } _: { (web) async throws in
+        try await serve(steps) { (web) async throws in
             let rest = try await HTTPClient().stream(Self.get(web.url)) { _, body in
                 let first = try await body.next() ?? []
                 #expect(first.count <= 5 << 20, "so much is kept at once")
@@ -96,9 +83,7 @@ struct HTTPClientTests {
     }
 
     @Test func `a connection serves the next request too, unless each is to have its own`() async throws {
-        try await WebServer.serve { _ in
-            .text("ok")
-        } _: { (web) async throws in
+        try await serve(.text("ok")) { (web) async throws in
             for _ in 0..<3 { _ = try await HTTPClient(HTTPWay(isAlwaysNew: true)).exchange(Self.get(web.url)) }
             #expect(Set(web.asked.map(\.connection)).count == 3)
             // Other tests may crowd a kept connection out, but not each time.
@@ -111,85 +96,56 @@ struct HTTPClientTests {
     }
 
     @Test func `what changes something is sent once, even where the connection breaks before an answer`() async throws {
-        try await WebServer.serve {
-            $0.method == "GET" ? .text("ok") : [.hangUp]
-        } _: { (web) async throws in
+        try await WebServer.serve({ $0.method == "GET" ? .text("ok") : [.hangUp] }) { (web) async throws in
             _ = try await HTTPClient().exchange(Self.get(web.url))
             let eviction = HTTPRequest(.POST, web.url, body: Array("{}".utf8), limit: Self.limit)
-            guard case .lost = await trouble({ try await HTTPClient().exchange(eviction) }) else {
-                Issue.record("no loss")
-                return
-            }
+            if case .lost = await trouble(eviction) {} else { Issue.record("no loss") }
             #expect(web.asked.filter { $0.method == "POST" }.count == 1)
         }
     }
 
     @Test func `an answer that breaks off is no answer`() async throws {
-        let steps: [WebServer.Step] = [.head(200, ["Content-Length": "10"]), .bytes([1, 2]), .hangUp]
-        try await WebServer.serve { _ in
-            steps
-        } _: { (web) async throws in
-            guard case .lost = await trouble({ try await HTTPClient().exchange(Self.get(web.url)) }) else {
-                Issue.record("no loss")
-                return
-            }
+        try await serve([.head(200, ["Content-Length": "10"]), .bytes([1, 2]), .hangUp]) { (web) async throws in
+            if case .lost = await trouble(Self.get(web.url)) {} else { Issue.record("no loss") }
         }
     }
 
     @Test func `whoever waits in vain is told so, for an answer as for its next byte`() async throws {
-        try await WebServer.serve { _ in
-            []
-        } _: { (web) async throws in
+        try await serve([]) { (web) async throws in
             let brief = Self.get(web.url, limit: .milliseconds(50))
-            guard case .silence = await trouble({ try await HTTPClient().exchange(brief) }) else {
-                Issue.record("no silence")
-                return
-            }
-            let impatient = HTTPClient(HTTPWay(silence: .seconds(1)))
-            #expect(await trouble { try await impatient.exchange(Self.get(web.url)) } == .silence(isSent: true))
+            if case .silence = await trouble(brief) {} else { Issue.record("no silence") }
+            #expect(await trouble(Self.get(web.url), HTTPWay(silence: .seconds(1))) == .silence(isSent: true))
         }
     }
 
     @Test func `a closed port, an unknown name and what is no URL are told apart`() async throws {
-        let closed = try await WebServer.serve { _ in
-            []
-        } _: {
-            $0.url
-        }
-        #expect(
-            await trouble { try await HTTPClient().exchange(Self.get(closed)) } == .notConnected(code: ECONNREFUSED)
-        )
-        let nowhere = Self.get("http://no.such.host.invalid/")
-        #expect(await trouble { try await HTTPClient().exchange(nowhere) } == .unknownHost)
+        let closed = try await WebServer.serve { $0.url }
+        #expect(await trouble(Self.get(closed)) == .notConnected(code: ECONNREFUSED))
+        // A label of 64 letters fits into no question, so that no name server is asked.
+        #expect(await trouble(Self.get("http://\(String(repeating: "a", count: 64)).invalid/")) == .unknownHost)
         for text in ["", "host:80", "ftp://host/", "http://"] {
-            #expect(await trouble { try await HTTPClient().exchange(Self.get(text)) } == .badURL(text))
+            #expect(await trouble(Self.get(text)) == .badURL(text))
         }
     }
 
     @Test func `too long an answer is refused`() async throws {
-        try await WebServer.serve { _ in
-            .text("0123456789")
-        } _: { (web) async throws in
+        try await serve(.text("0123456789")) { (web) async throws in
             #expect(try await HTTPClient().exchange(Self.get(web.url), upTo: 10).bytes.count == 10)
-            #expect(await trouble { try await HTTPClient().exchange(Self.get(web.url), upTo: 9) } == .tooLong)
+            #expect(await trouble(Self.get(web.url), upTo: 9) == .tooLong)
         }
     }
 
     @Test func `a redirect is followed only on request`() async throws {
-        try await WebServer.serve { asked in
-            asked.path == "/" ? .text("there", status: 302, ["Location": "/new"]) : .text("here")
-        } _: { (web) async throws in
+        let moved: [WebServer.Step] = .text("there", status: 302, ["Location": "/new"])
+        try await WebServer.serve({ $0.path == "/" ? moved : .text("here") }) { (web) async throws in
             #expect(try await HTTPClient().exchange(Self.get(web.url + "/")).status == 302)
             let answer = try await HTTPClient(HTTPWay(followsRedirects: true)).exchange(Self.get(web.url + "/"))
-            #expect(answer.status == 200)
-            #expect(answer.bytes == Array("here".utf8))
+            #expect(answer.status == 200 && answer.bytes == Array("here".utf8))
         }
     }
 
     @Test func `a server is dialled elsewhere under its own name`() async throws {
-        try await WebServer.serve { _ in
-            .text("ok")
-        } _: { (web) async throws in
+        try await serve(.text("ok")) { (web) async throws in
             var way = HTTPWay()
             way.dialled = ("127.0.0.1", web.port)
             #expect(try await HTTPClient(way).exchange(Self.get("http://api.invalid:6443/x")).status == 200)
@@ -199,16 +155,14 @@ struct HTTPClientTests {
 
     @Test func `a Unix socket takes only so many requests at once`() async throws {
         let path = "/tmp/evenkeel-\(UUID().uuidString.prefix(8))"
-        try await WebServer.serve(on: path) { _ in
-            []
-        } _: { (web) async throws in
+        try await WebServer.serve(on: path, { _ in [] }) { (web) async throws in
             let client = HTTPClient(HTTPWay(socket: path, width: 2))
             let paths = (1...5).map { "/\($0)" }
             let tasks = paths.map { path in Task { try await client.exchange(Self.get("http://docker\(path)")) } }
             for turn in 1...5 {
                 while web.asked.count < min(turn + 1, 5) { await Task.yield() }
                 // By the end of another exchange, the thread has looked at all of them.
-                _ = await trouble { try await HTTPClient().exchange(Self.get("http://127.0.0.1:1")) }
+                _ = await trouble(Self.get("http://docker/"), HTTPWay(socket: path + "-none"))
                 #expect(web.asked.count == min(turn + 1, 5))
                 // Tasks start in any order: one that is still waiting would make room for nobody.
                 let served = web.asked[turn - 1].path
