@@ -16,31 +16,33 @@ struct DiagnosisTests {
         return diagnosis.findings
     }
 
-    private static func facts(_ lines: String...) -> NodeFacts {
-        NodeFacts(lines.joined(separator: "\n"), asked: now, answered: now)
+    /// What is found where a machine says this line.
+    private func findings(_ line: String) -> [Diagnosis.Entry] {
+        findings(MachineReport(facts: ["w-1": NodeFacts(line, asked: Self.now, answered: Self.now)]))
     }
 
     private static func etcd(
-        id: String = "a",
-        leader: String = "a",
-        version: String = "3.5.9",
-        bytes: Int64 = 1 << 20,
-        used: Int64 = 1 << 20,
-        members: [String] = ["a"],
-        learners: [String] = [],
-        alarms: [EtcdReport.Alarm] = []
+        _ id: String = "a",
+        of members: [String] = ["a"],
+        _ change: (inout EtcdReport) -> Void = { _ in }
     ) -> EtcdReport {
-        EtcdReport(
+        var report = EtcdReport(
             id: id,
-            version: version,
-            leader: leader,
-            databaseBytes: bytes,
-            usedBytes: used,
-            members: (members + learners).map {
-                EtcdReport.Member(id: $0, name: "cp-\($0)", isLearner: learners.contains($0))
-            },
-            alarms: alarms
+            version: "3.5.9",
+            leader: "a",
+            databaseBytes: 1 << 20,
+            usedBytes: 1 << 20,
+            members: members.map { EtcdReport.Member(id: $0, name: "cp-\($0)", isLearner: false) },
+            alarms: []
         )
+        change(&report)
+        return report
+    }
+
+    private func pod(on node: String) -> Pod {
+        let web = WorkloadID(kind: "Service", namespace: "shop", name: "web")
+        let owner = OwnerReference(kind: "Service", name: "web")
+        return Pod(id: PodID(namespace: "shop", name: node), node: node, owner: owner, workload: web)
     }
 
     @Test func `the next releases are named, and what has to change before each`() {
@@ -48,10 +50,8 @@ struct DiagnosisTests {
         func diagnosis() -> Diagnosis { Diagnosis(of: cluster, HealthReport(), at: Self.now) }
         #expect(diagnosis().notes.last == "ready for 1.37; ready for 1.38")
         var machines = MachineEvidence()
-        machines.add(
-            ComponentFiles("words\t\t/usr/bin/kubelet --boot-id-file=/x --v=2 --machine-id-file /y\n"),
-            of: "w-1"
-        )
+        let words = "words\t\t/usr/bin/kubelet --boot-id-file=/x --v=2 --machine-id-file /y\n"
+        machines.add(ComponentFiles(words), of: "w-1")
         cluster.evidence.merge(machines.evidence)
         let found = diagnosis()
         #expect(found.notes.last == "2 things have to change before 1.37; ready for 1.38")
@@ -75,7 +75,7 @@ struct DiagnosisTests {
         ("disk\t41943040\t2097152\t/var/lib/containerd", ["broken"]), ("disk\t8388608\t2097152\t/", ["warning"]),
     ])
     func `disk space is judged by the kubelet's limits`(line: String, severities: [String]) {
-        let found = findings(MachineReport(facts: ["w-1": Self.facts(line)]))
+        let found = findings(line)
         #expect(found.map(\.severity.rawValue) == severities)
         #expect(found.allSatisfy { $0.check == "disk-space" && $0.subject == "w-1" && $0.message.contains("GiB") })
     }
@@ -83,16 +83,14 @@ struct DiagnosisTests {
     @Test(arguments: [(0, nil), (900, nil), (-4000, "behind"), (60_000, "ahead of")] as [(Int64, String?)])
     func `a clock is off by what its question's way cannot explain`(milliseconds: Int64, side: String?) {
         let clock = Double(Self.now.milliseconds + milliseconds) / 1000
-        let found = findings(MachineReport(facts: ["w-1": Self.facts("clock\t\(clock)")]))
+        let found = findings("clock\t\(clock)")
         #expect(found.map(\.check) == (side == nil ? [] : ["clock"]))
         if let side { #expect(found.first?.message.contains(side) == true) }
     }
 
     @Test func `a certificate on a machine is said before it ends`() {
         let soon = Self.now.milliseconds / 1000 + 86_400 * 10
-        let found = findings(
-            MachineReport(facts: ["cp-1": Self.facts("certificate\t\(soon)\t/etc/kubernetes/pki/apiserver.crt")])
-        )
+        let found = findings("certificate\t\(soon)\t/etc/kubernetes/pki/apiserver.crt")
         #expect(found.map(\.check) == ["certificate"])
         #expect(found.first?.message.contains("in 10 days") == true)
     }
@@ -100,7 +98,7 @@ struct DiagnosisTests {
     @Test func `an etcd that is well is told of and complained about in nothing`() {
         var diagnosis = Diagnosis(of: Cluster(nodes: []), HealthReport(), at: Self.now)
         let members = ["a", "b", "c"]
-        let reports = members.map { ("cp-\($0)", Self.etcd(id: $0, members: members)) }
+        let reports = members.map { ("cp-\($0)", Self.etcd($0, of: members)) }
         diagnosis.look(at: MachineReport(etcd: Dictionary(uniqueKeysWithValues: reports)), Self.now)
         #expect(diagnosis.findings.isEmpty)
         #expect(diagnosis.notes == ["etcd 3.5.9: 3 members, 1 MiB database"])
@@ -108,12 +106,12 @@ struct DiagnosisTests {
     }
 
     static let troubles: [(EtcdReport, [String])] = [
-        (etcd(members: ["a", "b", "c"]), ["etcd-member", "etcd-member"]),
-        (etcd(members: ["a"], learners: ["b"]), ["etcd-member", "etcd-member"]),
-        (etcd(leader: ""), ["etcd-leader"]),
-        (etcd(alarms: [.init(member: "a", name: "NOSPACE")]), ["etcd-alarm"]),
-        (etcd(bytes: 17 << 27, used: 17 << 27), ["etcd-size"]),
-        (etcd(bytes: 1 << 30, used: 1 << 20), ["etcd-size"]),
+        (etcd(of: ["a", "b", "c"]), ["etcd-member", "etcd-member"]),
+        (etcd(of: ["a", "b"]) { $0.members[1].isLearner = true }, ["etcd-member", "etcd-member"]),
+        (etcd { $0.leader = "" }, ["etcd-leader"]),
+        (etcd { $0.alarms = [.init(member: "a", name: "NOSPACE")] }, ["etcd-alarm"]),
+        (etcd { ($0.databaseBytes, $0.usedBytes) = (17 << 27, 17 << 27) }, ["etcd-size"]),
+        (etcd { $0.databaseBytes = 1 << 30 }, ["etcd-size"]),
     ]
 
     @Test(arguments: troubles)
@@ -124,10 +122,8 @@ struct DiagnosisTests {
     }
 
     @Test func `members that disagree are named`() {
-        let reports = [
-            "cp-a": Self.etcd(id: "a", leader: "a", members: ["a", "b"]),
-            "cp-b": Self.etcd(id: "b", leader: "b", version: "3.4.3", members: ["a", "b"]),
-        ]
+        let other = Self.etcd("b", of: ["a", "b"]) { ($0.leader, $0.version) = ("b", "3.4.3") }
+        let reports = ["cp-a": Self.etcd(of: ["a", "b"]), "cp-b": other]
         #expect(findings(MachineReport(etcd: reports)).map(\.check) == ["etcd-members", "etcd-leader", "etcd-version"])
     }
 
@@ -137,18 +133,10 @@ struct DiagnosisTests {
 
     /// Its only container was stopped for a maintenance that has failed; of three others one is not there.
     @Test func `a service that lacks pods is named, and so is the host that is held`() {
-        let names = ["db", "web"]
-        let ids = names.map { WorkloadID(kind: "Service", namespace: "shop", name: $0) }
+        let ids = ["db", "web"].map { WorkloadID(kind: "Service", namespace: "shop", name: $0) }
         var host = Node(name: "db-1", allocatable: Resources(cpu: 4000, pods: 10))
         (host.unschedulable, host.cordonOwner) = (true, "run-1")
-        let pods = ["web-1", "web-2"].map { name in
-            Pod(
-                id: PodID(namespace: "shop", name: name),
-                node: name,
-                owner: OwnerReference(kind: "Service", name: "web"),
-                workload: ids[1]
-            )
-        }
+        let pods = ["web-1", "web-2"].map(pod)
         let cluster = Cluster(
             nodes: [host] + pods.map { Node(name: $0.id.name, allocatable: host.allocatable) },
             pods: pods,
@@ -164,18 +152,10 @@ struct DiagnosisTests {
     }
 
     @Test(arguments: [(["a", "b"], 1), (["a"], 0)])
-    func `where no node could leave, the reasons of the plan are told once each`(
-        _ stuck: [String],
-        _ count: Int
-    ) {
+    func `where no node could leave, the reasons of the plan are told once each`(stuck: [String], count: Int) {
         let nodes = ["a", "b"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
         let pods = stuck.map { node in
-            var pod = Pod(
-                id: PodID(namespace: "shop", name: "web-\(node)"),
-                node: node,
-                owner: OwnerReference(kind: "Service", name: "web"),
-                workload: WorkloadID(kind: "Service", namespace: "shop", name: "web")
-            )
+            var pod = pod(on: node)
             pod.caveats = [.immovable(why: "web can never leave", fix: "change its limits")]
             return pod
         }

@@ -5,7 +5,7 @@ import Testing
 /// What happens to machines, and what the cluster notices of it.
 struct NodeTests {
     private func busy() -> PracticeCluster {
-        cluster(node("n1"), node("n2"), .deployment("shop", "web", replicas: 4), .daemonSet("kube-system", "agent"))
+        cluster(node("n1"), node("n2"), web(4), .daemonSet("kube-system", "agent"))
     }
 
     @Test func `a reboot takes a node's pods down and up again, and those that stop go only then`() throws {

@@ -4,21 +4,14 @@ import Testing
 
 /// The practice cluster's answers, held against those of a real API server to the same requests.
 struct RecordedTests {
-    private static func running(_ namespace: String, _ name: String, app: String, ready: Bool = true) -> PracticeObject
-    {
-        PracticeObject(
-            kind: .pod,
-            value: [
-                "metadata": [
-                    "name": .string(name), "namespace": .string(namespace),
-                    "labels": ["app.kubernetes.io/name": .string(app)],
-                ],
-                "spec": ["nodeName": "node-001", "containers": [["name": "main", "image": "x"]]],
-                "status": [
-                    "phase": "Running", "conditions": [["type": "Ready", "status": .string(ready ? "True" : "False")]],
-                ],
-            ]
-        )
+    private static func running(_ space: String, _ name: String, app: String, ready: Bool = true) -> PracticeObject {
+        let labels: JSONValue = ["app.kubernetes.io/name": .string(app)]
+        let pod: JSONValue = [
+            "metadata": ["name": .string(name), "namespace": .string(space), "labels": labels],
+            "spec": ["nodeName": "node-001", "containers": [["name": "main", "image": "x"]]],
+            "status": ["phase": "Running", "conditions": [["type": "Ready", "status": ready ? "True" : "False"]]],
+        ]
+        return PracticeObject(kind: .pod, value: pod)
     }
 
     /// Two machines and some objects at rest.
@@ -177,9 +170,8 @@ struct RecordedTests {
             var recording = try Recording("lease/\(name)")
             recording.body["metadata", "uid"] = nil
             if recording.method == "PUT", name != "05-update-without-resourceVersion" {
-                recording.body["metadata", "resourceVersion"] = .string(
-                    name.contains("stale") ? revisions[0] : revisions.last ?? ""
-                )
+                let revision = name.contains("stale") ? revisions[0] : revisions.last ?? ""
+                recording.body["metadata", "resourceVersion"] = .string(revision)
             }
             if recording.body.object?.isEmpty == true { recording.body = .null }
             let response = recording.replay(on: &cluster)

@@ -39,10 +39,8 @@ struct Recording: Sendable {
             case .string(let text): Array(text.utf8)
             default: body.bytes
             }
-        return cluster.handle(
-            PracticeRequest(method: method, target: target, headers: headers, body: bytes),
-            now: cluster.now
-        )
+        let request = PracticeRequest(method: method, target: target, headers: headers, body: bytes)
+        return cluster.handle(request, now: cluster.now)
     }
 
     /// Holds the answer against the recorded one: status, headers, and everything in a Status but what differs from

@@ -105,12 +105,7 @@ struct RequestTests {
     @Test func `an old server knows budgets and evictions as v1beta1 only, a new one budgets as v1`() {
         var options = PracticeOptions()
         options.serverVersion = Version(major: 1, minor: 20, patch: 15)
-        var old = cluster(
-            node("n1"),
-            .deployment("shop", "web", replicas: 2),
-            .budget("shop", "web", maxUnavailable: 1),
-            options: options
-        )
+        var old = cluster(node("n1"), web(2), .budget("shop", "web", maxUnavailable: 1), options: options)
         #expect(old.send("GET", "/version").json?["minor"] == "20")
         #expect(old.send("GET", "/apis/policy/v1/poddisruptionbudgets").status == 404)
         let list = old.send("GET", "/apis/policy/v1beta1/poddisruptionbudgets").json

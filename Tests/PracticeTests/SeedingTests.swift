@@ -49,7 +49,7 @@ struct SeedingTests {
     }
 
     @Test func `a replica set is known by its template, whoever named it`() {
-        var original = cluster(node("n1"), .deployment("shop", "web", replicas: 2))
+        var original = cluster(node("n1"), web(2))
         for pod in original.app("web") { original.evict("shop", pod.name, options: ["gracePeriodSeconds": 0]) }
         var copy = copy(of: &original) { object in
             if object["kind"] == "ReplicaSet" { object["metadata", "name"] = "web-5d8f" }
@@ -66,7 +66,7 @@ struct SeedingTests {
 
     @Test func `time never goes back, and nothing happens before its time`() {
         var cluster = PracticeCluster(seed: 1, startingAt: morning)
-        cluster.create([node("n1"), .deployment("shop", "web", replicas: 1)])
+        cluster.create([node("n1"), web(1)])
         cluster.advance(to: morning)
         #expect(cluster.app("web").isEmpty)
         #expect(cluster.nextEventTime != nil)

@@ -7,6 +7,11 @@ let morning = Instant(milliseconds: 1_795_413_600_000)
 
 func node(_ name: String, cpu: String = "4") -> PracticeObject { .node(name: name, zone: "a", cpu: cpu) }
 
+/// The Deployment shop/web.
+func web(_ replicas: Int, _ pod: PracticePod = PracticePod()) -> PracticeObject {
+    .deployment("shop", "web", replicas: replicas, pod: pod)
+}
+
 /// A settled cluster of the given objects.
 func cluster(_ objects: PracticeObject..., options: PracticeOptions = PracticeOptions()) -> PracticeCluster {
     var cluster = PracticeCluster(seed: 1, startingAt: morning, options: options)

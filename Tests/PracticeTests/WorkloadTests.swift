@@ -4,17 +4,13 @@ import Testing
 
 /// What controllers, scheduler and kubelets do beyond the contract that the practice cluster has in common with a real one.
 struct WorkloadTests {
-    private static let web = "/apis/apps/v1/namespaces/shop/deployments/web"
+    private static let path = "/apis/apps/v1/namespaces/shop/deployments/web"
 
     @Test func `a deployment grows and shrinks as its spec says, which is a new generation, and its budget follows`() {
-        var cluster = cluster(
-            node("n1"),
-            .deployment("shop", "web", replicas: 2),
-            .budget("shop", "web", maxUnavailable: "50%")
-        )
-        cluster.patch(Self.web, ["metadata": ["labels": ["a": "b"]]])
+        var cluster = cluster(node("n1"), web(2), .budget("shop", "web", maxUnavailable: "50%"))
+        cluster.patch(Self.path, ["metadata": ["labels": ["a": "b"]]])
         for (generation, replicas) in [(1, 2), (2, 6), (3, 0)] {
-            cluster.patch(Self.web, ["spec": ["replicas": JSONValue(replicas)]])
+            cluster.patch(Self.path, ["spec": ["replicas": JSONValue(replicas)]])
             cluster.settle()
             #expect(cluster.objects(.deployment)[0].object["metadata", "generation"]?.integer == generation)
             #expect(cluster.app("web").count == replicas)
@@ -23,15 +19,15 @@ struct WorkloadTests {
     }
 
     @Test func `a changed template brings a new replica set, and all go with their deployment`() {
-        var cluster = cluster(node("n1"), .deployment("shop", "web", replicas: 2))
+        var cluster = cluster(node("n1"), web(2))
         let old = cluster.app("web").map(\.uid)
         let template: JSONValue = ["metadata": ["annotations": ["restarted": "now"]]]
-        cluster.patch(Self.web, ["spec": ["template": template]], .strategic)
+        cluster.patch(Self.path, ["spec": ["template": template]], .strategic)
         cluster.settle()
         let sizes = cluster.objects(.replicaSet).compactMap { $0.object["spec", "replicas"]?.integer }
         #expect(sizes.sorted() == [0, 2])
         #expect(cluster.app("web").map { $0.isReady && !old.contains($0.uid) } == [true, true])
-        cluster.send("DELETE", Self.web)
+        cluster.send("DELETE", Self.path)
         cluster.settle()
         #expect(cluster.app("web").isEmpty)
         #expect(cluster.objects(.replicaSet).isEmpty)
@@ -45,7 +41,7 @@ struct WorkloadTests {
     }
 
     @Test func `a cordoned node keeps its pods, and gets its daemon back but nothing else`() throws {
-        var cluster = cluster(node("n1"), .deployment("shop", "web", replicas: 2), .daemonSet("kube-system", "agent"))
+        var cluster = cluster(node("n1"), web(2), .daemonSet("kube-system", "agent"))
         cluster.cordon("n1")
         cluster.settle()
         #expect(cluster.app("web").count(where: \.isReady) == 2)
@@ -71,7 +67,7 @@ struct WorkloadTests {
     @Test func `a pod that is slow to be ready is ready when it says`() {
         var cluster = PracticeCluster(seed: 1, startingAt: morning)
         let pod = PracticePod(annotations: [PracticeAnnotation.readySeconds: "45"])
-        cluster.create([node("n1"), .deployment("shop", "web", replicas: 1, pod: pod)])
+        cluster.create([node("n1"), web(1, pod)])
         cluster.pass(seconds: 44)
         #expect(cluster.app("web").map { $0["status", "phase"] } == ["Running"])
         #expect(!cluster.app("web")[0].isReady)
@@ -99,7 +95,7 @@ struct WorkloadTests {
     @Test func `pods that want a companion wait until there is one`() {
         let rule = PracticePod.apart(app: "cache")["affinity", "podAntiAffinity"] ?? .null
         let companion = PracticePod(spec: ["affinity": ["podAffinity": rule]])
-        var cluster = cluster(node("n1"), node("n2"), .deployment("shop", "web", replicas: 3, pod: companion))
+        var cluster = cluster(node("n1"), node("n2"), web(3, companion))
         #expect(cluster.app("web").allSatisfy { $0.nodeName == nil })
         cluster.create(.deployment("shop", "cache", replicas: 1))
         cluster.settle()
@@ -110,7 +106,7 @@ struct WorkloadTests {
     @Test func `a pod keeps others away in its own namespace only`() {
         let hermit = PracticePod(spec: PracticePod.apart(app: "web"))
         var cluster = cluster(node("n1"), .deployment("shop", "hermit", replicas: 1, pod: hermit))
-        cluster.create([.deployment("shop", "web", replicas: 1), .deployment("other", "web", replicas: 1)])
+        cluster.create([web(1), .deployment("other", "web", replicas: 1)])
         cluster.settle()
         let placed = cluster.app("web").filter { $0.nodeName != nil }
         #expect(placed.map { $0["metadata", "namespace"] } == ["other"])
@@ -139,7 +135,7 @@ struct WorkloadTests {
     ) {
         let cluster = cluster(
             node("n1", cpu: cpu),
-            .deployment("shop", "web", replicas: 4, pod: PracticePod(cpu: "400m")),
+            web(4, PracticePod(cpu: "400m")),
             .budget("shop", "web", maxUnavailable: "50%")
         )
         let status = cluster.budgetStatus("shop", "web")
@@ -162,11 +158,7 @@ struct WorkloadTests {
     }
 
     @Test func `an evicted pod is noted in its budget, and not healthy although it still runs`() {
-        var cluster = cluster(
-            node("n1"),
-            .deployment("shop", "web", replicas: 3),
-            .budget("shop", "web", maxUnavailable: 2)
-        )
+        var cluster = cluster(node("n1"), web(3), .budget("shop", "web", maxUnavailable: 2))
         let name = cluster.app("web")[0].name
         cluster.evict("shop", name, options: ["preconditions": ["uid": "other"]])
         #expect(cluster.budgetStatus("shop", "web")["disruptionsAllowed"] == 2, "it was for another pod")
@@ -179,7 +171,7 @@ struct WorkloadTests {
 
     @Test func `evicting a terminating pod can only shorten its grace`() {
         let slow = PracticePod(grace: 300, annotations: [PracticeAnnotation.stopSeconds: "200"])
-        var cluster = cluster(node("n1"), .deployment("shop", "web", replicas: 1, pod: slow))
+        var cluster = cluster(node("n1"), web(1, slow))
         let name = cluster.app("web")[0].name
         for (asked, given) in [(nil, 300), (5, 5), (100, 5)] as [(Int?, Int)] {
             let options = asked.map { JSONValue.object(JSONObject([("gracePeriodSeconds", JSONValue($0))])) }
