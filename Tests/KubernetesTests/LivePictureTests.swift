@@ -12,22 +12,17 @@ struct LivePictureTests {
         for _ in 0..<10 { _ = world.change(world.someKind()) }
         let tracer = Tracer(try world.listed())
         var live = try world.listed().cluster()
-        func relist(_ kind: String) throws -> [ClusterChange] {
-            tracer.changes(relisting: ObjectType(kind: kind), try world.listed(kind))
-        }
         for step in 1...50 {
             let kind = world.someKind()
-            var changes: [ClusterChange]
+            let changes: [ClusterChange]
             if step % 5 == 0 {
                 // The watch has missed something.
                 for _ in 0..<3 { _ = world.change(kind) }
-                changes = try relist(kind)
+                changes = tracer.changes(relisting: ObjectType(kind: kind), try world.listed(kind))
             } else {
                 let (json, gone) = world.change(kind)
                 changes = try tracer.sees(kind, json, gone: gone)
             }
-            // A pod is traced only when it is told itself: see `notYet`.
-            if ObjectType.controllers.contains(kind) { changes += try relist("Pod") }
             for change in changes { live.apply(change) }
             try #require(live.differences(from: world.listed().cluster()) == [], "step \(step), a \(kind)")
         }
@@ -37,15 +32,14 @@ struct LivePictureTests {
     private static let grown =
         #""template":{"spec":{"containers":[{"name":"c","resources":{"requests":{"cpu":"2"}}}]}}"#
 
-    /// Changes after which the live picture lags, until the pod changes too or everything is listed anew.
-    private static let notYet: [(String, String, String)] = [
+    private static let followers: [(String, String, String)] = [
         ("the pod's workload", "ReplicaSet", object("set", owner("Deployment", "other"))),
         ("the pod's successor", "ReplicaSet", object("set", owner("Deployment", "web"), spec: grown)),
         ("whether the pod starts first", "Deployment", object("web", starts, spec: "")),
         ("an adopted ReplicaSet is no workload any more", "ReplicaSet", object("alone", owner("Deployment", "web"))),
     ]
 
-    @Test(arguments: notYet)
+    @Test(arguments: followers)
     func `what follows from a controller changes with it`(what: String, kind: String, json: String) throws {
         let pod = object("p", owner("ReplicaSet", "set"), spec: #""containers":[{"name":"c"}]"#)
         let sets = [("ReplicaSet", object("set", owner("Deployment", "web"))), ("ReplicaSet", object("alone"))]
@@ -53,7 +47,7 @@ struct LivePictureTests {
         var live = try ObjectCollector(reading: objects).cluster()
         for change in try Tracer(ObjectCollector(reading: objects)).sees(kind, json) { live.apply(change) }
         let fresh = try ObjectCollector(reading: objects + [(kind, json)]).cluster()
-        withKnownIssue("\(what)") { #expect(live.differences(from: fresh) == []) }
+        #expect(live.differences(from: fresh) == [], "\(what)")
     }
 }
 

@@ -7,20 +7,20 @@ import Testing
 struct TracerTests {
     private let tracer = Tracer(ObjectCollector())
     private let claim = ClaimID(namespace: "a", name: "c")
+    private let pod = object("p", owner("ReplicaSet", "odd"))
 
-    /// Whose a pod of the ReplicaSet `odd` is said to be.
-    private func workload() throws -> String? {
-        let changes = try tracer.sees("Pod", object("p", owner("ReplicaSet", "odd")))
+    /// Whose the pod is said to be, where nothing else is told.
+    private func workload(after kind: String, _ json: String, gone: Bool = false) throws -> String? {
+        let changes = try tracer.sees(kind, json, gone: gone)
         return if case .pod(let pod)? = changes.first, changes.count == 1 { pod.workload?.name } else { nil }
     }
 
     @Test func `ReplicaSets come and go`() throws {
         let set = object("odd", owner("Deployment", "web"))
-        #expect(try workload() == "odd")
+        #expect(try workload(after: "Pod", pod) == "odd")
+        #expect(try workload(after: "ReplicaSet", set) == "web")
         #expect(try tracer.sees("ReplicaSet", set) == [])
-        #expect(try workload() == "web")
-        #expect(try tracer.sees("ReplicaSet", set, gone: true) == [])
-        #expect(try workload() == "odd")
+        #expect(try workload(after: "ReplicaSet", set, gone: true) == "odd")
     }
 
     @Test func `an Argo Rollout wants as many pods as its ReplicaSets together`() throws {
@@ -29,7 +29,8 @@ struct TracerTests {
         let web = WorkloadID(kind: "Rollout", namespace: "a", name: "web")
         #expect(try tracer.sees("ReplicaSet", odd) == [.workload(Workload(id: web, replicas: 3))])
         #expect(try tracer.sees("ReplicaSet", new) == [.workload(Workload(id: web, replicas: 4))])
-        #expect(try workload() == "web")
+        #expect(try workload(after: "Pod", pod) == "web")
+        _ = try tracer.sees("Pod", pod, gone: true)
         #expect(try tracer.sees("ReplicaSet", odd, gone: true) == [.workload(Workload(id: web, replicas: 1))])
         #expect(try tracer.sees("ReplicaSet", new, gone: true) == [.workloadGone(web)])
     }

@@ -106,7 +106,7 @@ extension KubernetesClient {
                 do {
                     let listed = try await list(kind, impatience)
                     guard let newest = listed.version else { return .lost(reason: gap) }
-                    tell(.relisted(tracer.changes(relisting: kind.type, listed.collector)))
+                    tracer.inTurn { tell(.relisted(tracer.changes(relisting: kind.type, listed.collector))) }
                     version = newest
                 } catch let error as ControlError {
                     return .lost(reason: "\(error)")
@@ -162,14 +162,16 @@ extension KubernetesClient {
         var latest = version
         defer { version = latest }
         let refusal = try await transport.stream(request(kind, version), opened: opened) { line in
-            switch try WatchEvent(line, of: kind, tracer) {
-            case .changes(let changes, let resourceVersion):
-                if !resourceVersion.isEmpty { latest = resourceVersion }
-                for change in changes { tell(.change(change)) }
-                return true
-            case .ended(let status):
-                ended = status
-                return false
+            try tracer.inTurn {
+                switch try WatchEvent(line, of: kind, tracer) {
+                case .changes(let changes, let resourceVersion):
+                    if !resourceVersion.isEmpty { latest = resourceVersion }
+                    for change in changes { tell(.change(change)) }
+                    return true
+                case .ended(let status):
+                    ended = status
+                    return false
+                }
             }
         }
         return refusal.map { APIStatus($0) } ?? ended

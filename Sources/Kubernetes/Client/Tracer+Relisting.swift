@@ -30,12 +30,12 @@ extension Tracer.Known {
         switch type.kind {
         case "Pod":
             let present = Dictionary(listed.pods.map { ($0.id, $0.uid) }, uniquingKeysWith: { _, last in last })
-            let gone = pods.filter { present[$0.key] != $0.value }
-            for id in gone.keys {
-                pods[id] = nil
+            let gone = pods.values.flatMap(\.values).map(\.pod).filter { present[$0.id] != $0.uid }
+            for id in gone.map(\.id) {
+                pods[id.namespace]?[id.name] = nil
                 devices.removeUser(id)
             }
-            return gone.sorted { $0.key < $1.key }.map { .podGone($0.key, uid: $0.value) } + recount()
+            return gone.sorted { $0.id < $1.id }.map { .podGone($0.id, uid: $0.uid) } + recount()
         case "Node":
             let gone = nodes.subtracting(listed.nodes.map(\.name))
             nodes.subtract(gone)

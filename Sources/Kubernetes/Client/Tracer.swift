@@ -4,6 +4,9 @@ import Synchronization
 
 /// Works out what watched objects mean together: pods and their owners, claims and their volumes.
 final class Tracer: Sendable {
+    /// A pod as it was read, without what follows from its controller.
+    typealias ReadPod = (pod: Pod, make: PodMake)
+
     struct Known {
         var owners: Owners
         /// See ``Owners/partsOfRollouts``.
@@ -15,8 +18,8 @@ final class Tracer: Sendable {
         var counted: Devices
         var limitedNodes: Set<String>
         var leaders: [String: String]
-        /// UIDs.
-        var pods: [PodID: String]
+        /// By namespace and name.
+        var pods: [String: [String: ReadPod]]
         var nodes: Set<String>
         var budgets: Set<BudgetID>
         var namespaces: Set<String>
@@ -25,6 +28,7 @@ final class Tracer: Sendable {
     }
 
     private let known: Mutex<Known>
+    private let turn = Mutex(())
     private let fence: Fence?
 
     /// - Parameter fence: is told who has the cluster's lease.
@@ -41,7 +45,9 @@ final class Tracer: Sendable {
                 counted: DeviceCount.devices(collector.devices),
                 limitedNodes: Set(collector.volumeLimits.keys),
                 leaders: collector.leaders,
-                pods: Dictionary(collector.pods.map { ($0.id, $0.uid) }, uniquingKeysWith: { _, last in last }),
+                pods: zip(collector.pods, collector.makes).reduce(into: [:]) { pods, read in
+                    pods[read.0.id.namespace, default: [:]][read.0.id.name] = read
+                },
                 nodes: Set(collector.nodes.map(\.name)),
                 budgets: Set(collector.budgets.map(\.id)),
                 namespaces: Set(collector.namespaces.keys),
@@ -49,6 +55,10 @@ final class Tracer: Sendable {
             )
         )
     }
+
+    /// Lets one watch at a time work out changes and tell them. The watch of a controller tells of its pods too, and must not
+    /// do so after the watch of pods has told something newer.
+    func inTurn<Value: Sendable>(_ body: () throws -> Value) rethrows -> Value { try turn.withLock { _ in try body() } }
 
     /// What a new list of one kind means: all that is there, and what has gone since it was looked at last.
     func changes(relisting type: ObjectType, _ listed: ObjectCollector) -> [ClusterChange] {
@@ -84,24 +94,17 @@ extension Tracer.Known {
             nodes.hold(node.name, !gone)
             node.missingImages = images.missing(among: listed)
             return [gone ? .nodeGone(node.name) : .node(node)]
-        case .pod(var pod, let make):
-            pods[pod.id] = gone ? nil : pod.uid
+        case .pod(let pod, let make):
+            pods[pod.id.namespace, default: [:]][pod.id.name] = gone ? nil : (pod, make)
             let claimed = devices.putUser(pod, make.deviceClaims, gone: gone) ? recount() : []
-            if gone { return [.podGone(pod.id, uid: pod.uid)] + claimed }
-            owners.trace(&pod, make)
-            owners.foresee(&pod, made: make.containers)
-            return [.pod(pod)] + claimed
+            return [gone ? .podGone(pod.id, uid: pod.uid) : .pod(traced((pod, make)))] + claimed
         case .budget(let budget):
             budgets.hold(budget.id, !gone)
             return [gone ? .budgetGone(budget.id) : .budget(budget)]
         case .namespace(let name, let labels, _):
             namespaces.hold(name, !gone)
             return [gone ? .namespaceGone(name) : .namespace(name, labels: labels)]
-        case .controller(let controller):
-            let id = controller.workload.id
-            owners.controllers[id] = gone ? nil : controller
-            if let whole = controller.above { return changes(of: whole, by: controller.workload, gone: gone) }
-            return [gone ? .workloadGone(id) : .workload(controller.workload(startingFirst: owners.startsFirst))]
+        case .controller(let controller): return changes(by: controller, gone: gone)
         case .revision(let revision):
             owners.revisions[revision.id] = gone ? nil : revision.template
             return []
@@ -127,6 +130,39 @@ extension Tracer.Known {
         case .apiHosts, .webhooks, .service, .quota, .storageDriver, .storagePool, .recommendation, .autoscaler:
             return []
         }
+    }
+
+    private func traced(_ read: Tracer.ReadPod) -> Pod {
+        var pod = read.pod
+        owners.trace(&pod, read.make)
+        owners.foresee(&pod, made: read.make.containers)
+        return pod
+    }
+
+    /// A controller decides whose its pods are and what takes their place, so these change with it.
+    private mutating func changes(by controller: Controller, gone: Bool) -> [ClusterChange] {
+        let (id, workload) = (controller.workload.id, controller.workload(startingFirst: owners.startsFirst))
+        let (earlier, present) = (owners.controllers[id], gone ? nil : controller)
+        let own = earlier == present ? [] : pods(under: id)
+        let before = own.map(traced)
+        owners.controllers[id] = present
+        var told: [ClusterChange] = []
+        if let earlier, earlier.above != controller.above {
+            told = earlier.above.map { changes(of: $0, by: earlier.workload, gone: true) } ?? [.workloadGone(id)]
+        }
+        let alone: ClusterChange = gone ? .workloadGone(id) : .workload(workload)
+        told += controller.above.map { changes(of: $0, by: controller.workload, gone: gone) } ?? [alone]
+        return told + zip(own.map(traced), before).filter { $0 != $1 }.map { .pod($0.0) }
+    }
+
+    /// The pods that the controller makes itself or by another, in the order of their names.
+    private func pods(under id: WorkloadID) -> [Tracer.ReadPod] {
+        pods[id.namespace, default: [:]].values.filter { read in
+            guard let owner = read.pod.owner else { return false }
+            let maker = WorkloadID(kind: owner.kind, namespace: id.namespace, name: owner.name)
+            // A ReplicaSet that has not been seen yet is taken for a Deployment's by its name.
+            return maker == id || owners.controllers[maker].map { $0.above == id } ?? owner.name.hasPrefix(id.name)
+        }.sorted { $0.pod.id.name < $1.pod.id.name }
     }
 
     /// A Deployment says itself how many pods it wants.
