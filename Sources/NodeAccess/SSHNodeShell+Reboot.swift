@@ -136,7 +136,7 @@ extension SSHError {
         case .noCommonAlgorithm, .hostKeyUnknown, .hostKeyMismatch, .hostKeyRevoked, .hostCertificateUnsupported,
             .hostKeyNotRecorded,
             .keyUnreadable, .keyUnusable, .keyNeedsPassphrase, .wrongPassphrase, .libraryUnavailable,
-            .environmentRefused, .subsystemRefused, .portUnusable, .fileUnreadable, .fileUnwritable, .transferFailed:
+            .environmentRefused, .portUnusable, .fileUnreadable, .transferFailed:
             false
         }
     }

@@ -139,7 +139,7 @@ extension SSHError {
     /// The connection is good, the files are not.
     var isAboutFiles: Bool {
         switch self {
-        case .fileUnreadable, .transferFailed, .transferStalled, .subsystemRefused: true
+        case .fileUnreadable, .transferFailed, .transferStalled: true
         default: false
         }
     }

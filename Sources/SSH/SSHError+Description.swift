@@ -10,10 +10,10 @@ extension SSHError: CustomStringConvertible {
             hostKeyText
         case .keyUnreadable, .keyUnusable, .keyNeedsPassphrase, .wrongPassphrase, .authenticationRefused:
             loginText
-        case .channelRefused, .commandRefused, .commandTimedOut, .environmentRefused, .subsystemRefused,
+        case .channelRefused, .commandRefused, .commandTimedOut, .environmentRefused,
             .forwardingRefused, .portUnusable:
             commandText
-        case .fileUnreadable, .fileUnwritable, .transferFailed, .transferStalled:
+        case .fileUnreadable, .transferFailed, .transferStalled:
             fileText
         }
     }
@@ -112,8 +112,6 @@ extension SSHError: CustomStringConvertible {
             "\(endpoint): the command did not end within \(limit) and may still run; look on the host or raise the limit"
         case .environmentRefused(let endpoint, let name):
             "\(endpoint): the server does not take the variable \(name); add it to AcceptEnv in its sshd_config"
-        case .subsystemRefused(let endpoint, let name):
-            "\(endpoint): the server offers no \(name); add a Subsystem line for it to its sshd_config"
         case .forwardingRefused(let endpoint, let destination, let reason):
             "\(endpoint): no connection from there to \(destination) (\(reason)); check the address and"
                 + " AllowTcpForwarding in the server's sshd_config"
@@ -127,8 +125,6 @@ extension SSHError: CustomStringConvertible {
         switch self {
         case .fileUnreadable(let path, let reason):
             "\(path): cannot be read (\(reason)); check the path and its permissions"
-        case .fileUnwritable(let path, let reason):
-            "\(path): cannot be written (\(reason)); check the folder, its permissions and the free space"
         case .transferFailed(let endpoint, let path, let problem): "\(endpoint): \(path): \(problem.text)"
         case .transferStalled(let endpoint, let limit):
             "\(endpoint): the file transfer got no answer for \(limit); check the host and the network, then run again:"

@@ -56,8 +56,6 @@ package enum SSHError: Error, Equatable, Sendable {
     case commandTimedOut(SSHEndpoint, after: Duration)
     /// The server does not let this variable be set.
     case environmentRefused(SSHEndpoint, name: String)
-    /// The server offers no such subsystem.
-    case subsystemRefused(SSHEndpoint, name: String)
     /// The server made no TCP connection to an address.
     case forwardingRefused(SSHEndpoint, to: String, reason: String)
 
@@ -66,11 +64,9 @@ package enum SSHError: Error, Equatable, Sendable {
 
     /// A file on this side.
     case fileUnreadable(path: String, reason: String)
-    /// A file on this side.
-    case fileUnwritable(path: String, reason: String)
     /// A file on the server could not be written or read.
     case transferFailed(SSHEndpoint, path: String, SSHTransferProblem)
-    /// The server left a request unanswered.
+    /// The server was silent, or the file did not grow.
     case transferStalled(SSHEndpoint, after: Duration)
 
     /// libssh2 itself could not be set up.

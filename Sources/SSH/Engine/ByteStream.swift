@@ -1,4 +1,4 @@
-// A channel that carries bytes both ways: a subsystem, or a TCP connection that the server makes.
+// A channel that carries bytes both ways: a command's, or those of a TCP connection that the server makes.
 import CLibSSH2
 import DequeModule
 import NIOCore
@@ -18,8 +18,6 @@ protocol StreamConsumer: AnyObject {
 /// A stream in a channel. Lives on the session's event loop.
 final class ByteStream: ChannelJob {
     enum Destination {
-        /// Such as `sftp` (RFC 4254, section 6.5).
-        case subsystem(String)
         /// The standard input and output of a command (RFC 4254, section 6.5).
         case command(String)
         /// The server connects to this address (RFC 4254, section 7.2).
@@ -114,7 +112,7 @@ final class ByteStream: ChannelJob {
     private func openChannel(_ session: any ChannelSource) -> ChannelOpening {
         let step =
             switch destination {
-            case .subsystem, .command: session.openChannel()
+            case .command: session.openChannel()
             case .address(let host, let port): session.openConnection(host: host, port: port)
             }
         switch step {
@@ -140,7 +138,7 @@ final class ByteStream: ChannelJob {
             case .failed(let failure) where failure.endsSession: return .broken(failure)
             case .failed:
                 stage = .closing(channel)
-                settle(refusal)
+                settle(SSHError.commandRefused(engine.endpoint))
                 return .done
             }
         }
@@ -154,15 +152,9 @@ final class ByteStream: ChannelJob {
     /// Asks for what is to run at the channel's other end.
     private func start(in channel: any SessionChannel) -> Step<Void> {
         switch destination {
-        case .subsystem(let name): channel.startSubsystem(name)
         case .command(let line): channel.execute(line)
         case .address: .done(())
         }
-    }
-
-    private var refusal: SSHError {
-        if case .subsystem(let name) = destination { return .subsystemRefused(engine.endpoint, name: name) }
-        return .commandRefused(engine.endpoint)
     }
 
     func pump() throws(LibraryFailure) -> Bool {
@@ -208,7 +200,7 @@ final class ByteStream: ChannelJob {
             consumer?.streamReceived(bytes)
         }
         if moved { consumer?.streamReadComplete() }
-        // What a subsystem says on its error stream would keep the end of file from showing.
+        // What a command says on its error stream would keep the end of file from showing.
         if isSession { _ = try channel.drain(.errors) { _ in } }
         return moved
     }
@@ -222,7 +214,7 @@ extension ByteStream.Destination {
     /// The destination as a message names it.
     var text: String {
         switch self {
-        case .subsystem(let name), .command(let name): name
+        case .command(let line): line
         case .address(let host, let port): host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
         }
     }

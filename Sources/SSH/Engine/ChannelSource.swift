@@ -10,7 +10,7 @@ protocol ChannelSource: AnyObject {
     /// Whether the session has read that introduction.
     var hasReadBanner: Bool { get }
 
-    /// Opens a channel for a command or a subsystem.
+    /// Opens a channel for a command.
     func openChannel() -> Step<any SessionChannel>
     /// Opens a channel whose other end is a TCP connection from the server to this address.
     func openConnection(host: String, port: Int) -> Step<any SessionChannel>
@@ -34,7 +34,6 @@ protocol SessionChannel {
     var exit: SSHExit { get }
 
     func execute(_ command: String) -> Step<Void>
-    func startSubsystem(_ name: String) -> Step<Void>
     /// Sets a variable of the command's environment, if the server lets it.
     func setVariable(_ name: String, to value: String) -> Step<Void>
 

@@ -9,20 +9,8 @@ struct LibraryChannel: SessionChannel {
 
     var isCongested: Bool { session.wire.outboundIsFull }
 
-    func execute(_ command: String) -> Step<Void> { start("exec", command) }
-
-    func startSubsystem(_ name: String) -> Step<Void> { start("subsystem", name) }
-
-    private func start(_ kind: String, _ name: String) -> Step<Void> {
-        session.step(
-            libssh2_channel_process_startup(
-                raw,
-                kind,
-                CUnsignedInt(kind.utf8.count),
-                name,
-                CUnsignedInt(name.utf8.count)
-            )
-        )
+    func execute(_ command: String) -> Step<Void> {
+        session.step(libssh2_channel_process_startup(raw, "exec", 4, command, CUnsignedInt(command.utf8.count)))
     }
 
     func setVariable(_ name: String, to value: String) -> Step<Void> {

@@ -82,13 +82,6 @@ extension Platform {
         return descriptor
     }
 
-    /// A new file, or an old one emptied.
-    static func createFile(_ path: String, mode: UInt32) throws(PlatformError) -> CInt {
-        let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode_t(mode))
-        guard descriptor >= 0 else { throw PlatformError(code: errno) }
-        return descriptor
-    }
-
     static func closeFile(_ descriptor: CInt) { _ = close(descriptor) }
 
     static func readFile(
@@ -115,10 +108,6 @@ extension Platform {
     static func synchronise(_ descriptor: CInt) throws(PlatformError) {
         // A device such as /dev/null has nothing to bring to a disk.
         guard fsync(descriptor) == 0 || errno == EINVAL else { throw PlatformError(code: errno) }
-    }
-
-    static func renameFile(_ path: String, to target: String) throws(PlatformError) {
-        guard rename(path, target) == 0 else { throw PlatformError(code: errno) }
     }
 
     /// Appends a line in one write, after ending one that was left without its end; the file and its folder are private if they

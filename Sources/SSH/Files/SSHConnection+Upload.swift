@@ -1,7 +1,6 @@
-// Putting a file on the server.
-import DequeModule
+// Putting a file on the server, by its shell and the programs that every system has.
+import LibCrypto
 import NIOCore
-import NIOPosix
 
 extension SSHConnection {
     /// Puts a file at a path on the server: all of it, or none.
@@ -18,17 +17,16 @@ extension SSHConnection {
         permissions: UInt32 = 0o644,
         options: SSHTransferOptions = SSHTransferOptions()
     ) async throws -> SSHUploadOutcome {
-        let sftp = try await SFTP.open(on: self, stallLimit: options.stallLimit)
-        defer { sftp.close() }
-        let upload = Upload(
-            connection: self,
-            sftp: sftp,
-            file: file,
-            target: target,
-            permissions: permissions,
-            options: options
-        )
-        do { return try await upload.run() } catch let problem as SSHTransferProblem {
+        let path = target.hasPrefix("/") ? target : "./\(target)"
+        let name = path.reversed().prefix { $0 != "/" }.reversed()
+        let folder = String(path.dropLast(name.count))
+        // Beside the target, so that it can take its place; the digest in its name keeps contents apart.
+        let partial = "\(folder).\(String(name.prefix(200))).\(file.sha256.prefix(12)).part"
+        let variables = ["target": path, "folder": folder, "partial": partial, "mode": String(permissions, radix: 8)]
+        let shell = try await RemoteShell(on: self, variables: variables, limit: options.stallLimit)
+        do {
+            return try await Upload(shell: shell, file: file, options: options).run()
+        } catch let problem as SSHTransferProblem {
             throw SSHError.transferFailed(endpoint, path: target, problem)
         }
     }
@@ -36,51 +34,44 @@ extension SSHConnection {
 
 /// One upload under way.
 private struct Upload {
-    let connection: SSHConnection
-    let sftp: SFTP
+    let shell: RemoteShell
     let file: SSHLocalFile
-    let target: String
-    let permissions: UInt32
     let options: SSHTransferOptions
 
-    /// How much may be on its way unconfirmed.
-    private static let inFlight = 1_048_576
-
-    /// Beside the target, so that it can take its place; the digest in its name keeps contents apart.
-    private var partial: String {
-        let name = target.split(separator: "/").last.map(String.init) ?? target
-        return "\(folder)/.\(name.prefix(200)).\(file.sha256.prefix(12)).part"
-    }
-
-    private var folder: String {
-        guard let slash = target.lastIndex(of: "/") else { return "." }
-        return slash == target.startIndex ? "" : String(target[..<slash])
-    }
+    /// For what goes through a whole file on the server's disk.
+    private static let longLimit = Duration.seconds(3_600)
 
     func run() async throws -> SSHUploadOutcome {
         if try await isThere() { return .alreadyThere }
-        let resumed = try await start()
-        let found = try await push(from: resumed)
-        if found == file.sha256 { return try await finish(.uploaded(resumedAt: resumed)) }
-        if resumed > 0 {
+        var resumed = try await start()
+        var found = try await push(from: resumed)
+        if found != file.sha256, resumed > 0 {
             // What was left there was not the beginning of this file.
-            try await explained { try await sftp.remove(partial) }
-            let again = try await push(from: 0)
-            if again == file.sha256 { return try await finish(.uploaded(resumedAt: 0)) }
+            resumed = 0
+            found = try await push(from: 0)
         }
-        try await explained { try await sftp.remove(partial) }
-        throw SSHTransferProblem.digestMismatch(expected: file.sha256, found: found)
+        guard found == file.sha256 else {
+            try await run(#"rm -f "$partial""#)
+            throw SSHTransferProblem.digestMismatch(expected: file.sha256, found: found)
+        }
+        // `sync` of older systems would write everything to the disk, not only this file.
+        try await run(#"dd of="$partial" conv=notrunc,fsync"#, within: Self.longLimit)
+        try await run(#"chmod "$mode" "$partial"; mv -f "$partial" "$target""#)
+        return .uploaded(resumedAt: resumed)
     }
 
     private func isThere() async throws -> Bool {
-        guard let present = try await explained({ try await sftp.attributes(of: target) }) else { return false }
-        guard present.isRegularFile else { throw SSHTransferProblem.notAFile }
-        guard present.size == file.size else { return false }
-        let digest = try await explained { try await connection.remoteSHA256(of: target, sftp, options.stallLimit) }
-        guard digest == file.sha256 else { return false }
-        if present.permissions != permissions {
-            try await explained { try await sftp.setPermissions(permissions, of: target) }
-        }
+        let present = try await run(
+            """
+            if test ! -e "$target"; then :
+            elif test ! -f "$target"; then echo other
+            elif test -r "$target"; then wc -c <"$target"; fi
+            """
+        )
+        if present == ["other"] { throw SSHTransferProblem.notAFile }
+        guard present == ["\(file.size)"], try await digest(of: "$target") == file.sha256 else { return false }
+        // Another user's file cannot be given even the permissions that it has.
+        try await run(#"test "$(stat -L -c %a "$target")" = "$mode" || chmod "$mode" "$target""#)
         return true
     }
 
@@ -88,168 +79,126 @@ private struct Upload {
     ///
     /// - Returns: how many bytes of the file are there already.
     private func start() async throws -> UInt64 {
-        try await makeFolders()
-        let present = try await explained { try await sftp.attributes(of: partial) }
-        let left = present?.size ?? 0
+        let words = try await run(
+            #"mkdir -p "$folder"; umask 077; : >>"$partial"; wc -c <"$partial"; df -Pk "$folder" || :"#
+        )
+        let left = words.first.flatMap { UInt64($0) } ?? 0
         let resumed = left <= file.size ? left : 0
-        if let space = try await space() {
-            if space.isReadOnly { throw SSHTransferProblem.readOnly }
-            let needed = file.size - resumed
-            if space.freeBytes < needed { throw SSHTransferProblem.noSpace(needed: needed, free: space.freeBytes) }
-        }
-        return resumed
+        // The free kibibytes stand before the share that is used.
+        let free = zip(words, words.dropFirst()).first { $1.hasSuffix("%") }.flatMap { UInt64($0.0) }
+        let needed = file.size - resumed
+        guard let free, free < (needed + 1_023) / 1_024 else { return resumed }
+        if resumed == 0 { try await run(#"rm -f "$partial""#) }
+        throw SSHTransferProblem.noSpace(needed: needed, free: free * 1_024)
     }
 
-    /// Of the file system that the target is on, or will be: that of the nearest folder there is.
-    private func space() async throws -> RemoteSpace? {
-        var path = folder.isEmpty ? "/" : folder
-        while true {
-            if let space = try await sftp.space(at: path) { return space }
-            guard let slash = path.lastIndex(of: "/"), path != "/", sftp.extensions.tellsSpace else { return nil }
-            path = slash == path.startIndex ? "/" : String(path[..<slash])
-        }
-    }
-
-    private func makeFolders() async throws {
-        guard !folder.isEmpty, folder != "." else { return }
-        if try await explained({ try await sftp.attributes(of: folder) }) != nil { return }
-        var path = folder.hasPrefix("/") ? "" : "."
-        for part in folder.split(separator: "/") {
-            path += "/\(part)"
-            let present = try await explained { try await sftp.attributes(of: path) }
-            if present == nil { try await explained { try await makeFolder(path) } }
-        }
-    }
-
-    /// Another upload may have made it in the meantime, which a server calls no more than a failure.
-    private func makeFolder(_ path: String) async throws {
-        do { try await sftp.makeDirectory(path) } catch {
-            guard try await sftp.attributes(of: path) != nil else { throw error }
-        }
-    }
-
-    /// Sends the file from an offset on, in order, so that a broken upload leaves a beginning without gaps.
+    /// Sends the file from an offset on.
     ///
     /// - Returns: the digest of what the server has then.
     private func push(from start: UInt64) async throws -> String {
-        let flags: SFTPPacket.OpenFlags = start > 0 ? [.write, .create] : [.write, .create, .truncate]
-        let handle = try await explained { try await sftp.open(partial, flags, permissions: 0o600) }
-        let reader = try await LocalReader.open(file.path)
-        let length = Self.chunkLength(limit: try await sftp.longestTransfer().write, handle: handle.readableBytes)
-        var window = TransferWindow(sftp: sftp, limit: max(Self.inFlight / length, 2))
-        var pace = TransferPace(options)
-        var offset = start
-        report(offset)
-        do {
-            while offset < file.size {
-                let count = Int(min(UInt64(length), file.size - offset))
-                try await pace.admit(count)
-                let packet = try await self.packet(reader, handle, at: offset, count: count)
-                let confirmed = try await window.add(packet.bytes, id: packet.id, count: count)
-                offset += UInt64(count)
-                if confirmed { report(offset - UInt64(window.unconfirmed)) }
-            }
-            try await window.drain()
-            try await sftp.setPermissions(permissions, ofOpen: handle)
-            try await sftp.synchronise(handle)
-            try await sftp.close(handle)
-        } catch let failure as SFTPFailure {
-            let problem = await explain(failure, needed: file.size - start)
-            // On a full disk, what was sent is a part of the trouble.
-            if case .noSpace = problem { try? await sftp.remove(partial) }
-            throw problem
+        await shell.input.write(receiving(at: start))
+        // A shell reads ahead: no byte of the file may come before it has taken the whole script.
+        _ = try await shell.reply(within: options.stallLimit)
+        report(start)
+        let (file, input, pace) = (file, shell.input, TransferPace(options))
+        async let sending: Void = Self.send(file, from: start, to: input, pace)
+        var (done, grown) = (start, NIODeadline.now())
+        while true {
+            let reply = try await shell.reply(within: options.stallLimit, of: grown)
+            if reply.status == 0 { break }
+            if reply.status != nil { throw SSHTransferProblem(words: reply.text, needed: file.size - start) }
+            guard let size = UInt64(reply.text), size > done else { continue }
+            (done, grown) = (size, .now())
+            report(done)
         }
+        await sending
         report(file.size)
-        return try await explained { try await connection.remoteSHA256(of: partial, sftp, options.stallLimit) }
+        return try await digest(of: "$partial")
     }
 
-    /// Fills whole SSH packets of libssh2's size: a write is a header and its data.
-    static func chunkLength(limit: Int, handle: Int) -> Int {
-        let (header, packet) = (SFTPPacket.headerLength + 16 + handle, 32_700)
-        let packets = (limit + header) / packet
-        return packets > 0 ? packets * packet - header : limit
+    /// A script that takes bytes from its input, and tells each second how long the file is.
+    ///
+    /// It writes at the offset and does not append, as the script of a broken connection may still be writing. Unless all
+    /// bytes are in the file the shell must not read on: it would take the rest for commands. Bash 5.2 makes `0<>` of a
+    /// `1<>` within `$(…)`, and the `head` of BusyBox does not say that a disk is full.
+    private func receiving(at offset: UInt64) -> String {
+        let seek = offset == 0 ? #": >"$partial""# : "dd bs=1 seek=\(offset) count=0 conv=notrunc </dev/null"
+        return #"""
+            {
+                printf '\0'
+                while sleep 1 >/dev/null 2>&1 && printf '%s\0' $(wc -c <"$partial"); do :; done &
+                words=$({ \#(seek) && head -c \#(file.size - offset); } 2>&1 3<>"$partial" >&3) &&
+                    test $(wc -c <"$partial") = \#(file.size)
+                code=$?
+                kill $!; wait
+                test $code = 0 || ! df -Pk "$folder" | grep -q ' 100% ' || words='df: No space left on device'
+                case $words in *"No space left"*) rm -f "$partial" ;; esac
+                printf '%s %s\0' "$words" $code
+                test $code = 0 || exec cat >/dev/null
+            }
+
+            """#
     }
 
-    private func packet(
-        _ reader: LocalReader,
-        _ handle: ByteBuffer,
-        at offset: UInt64,
-        count: Int
-    ) async throws -> (bytes: ByteBuffer, id: UInt32) {
-        let id = sftp.nextID()
-        let bytes = try await NIOThreadPool.singleton.runIfActive {
-            var read: Result<Int, SSHError> = .success(0)
-            let packet = SFTPPacket.frame(.write, id: id, capacity: count + 512) { packet in
-                packet.writeSSHString(handle)
-                packet.writeInteger(offset)
-                packet.writeInteger(UInt32(count))
-                do throws(SSHError) {
-                    read = .success(try reader.append(to: &packet, count: count, at: offset))
-                } catch { read = .failure(error) }
+    private static func send(_ file: SSHLocalFile, from start: UInt64, to input: ShellInput, _ pace: TransferPace) async
+    {
+        var pace = pace
+        do {
+            let reader = try await LocalReader.open(file.path)
+            for offset in stride(from: start, to: file.size, by: pace.portion) {
+                try Task.checkCancellation()
+                let count = Int(min(UInt64(pace.portion), file.size - offset))
+                try await pace.admit(count)
+                let bytes = try await reader.read(count, at: offset)
+                guard bytes.readableBytes == count else {
+                    throw SSHError.fileUnreadable(path: file.path, reason: "it has become shorter")
+                }
+                await input.write(bytes)
             }
-            guard try read.get() == count else {
-                throw SSHError.fileUnreadable(path: file.path, reason: "it has become shorter")
-            }
-            return packet
+        } catch { input.close(error) }
+    }
+
+    /// The SHA-256 digest of a file of this one's size: by the server's own `sha256sum`, or by reading all of it.
+    private func digest(of path: String) async throws -> String {
+        let reply = try await shell.run("sha256sum <\"\(path)\"", within: Self.longLimit)
+        let digest = reply.text.prefix(64)
+        if reply.status == 0, digest.count == 64, digest.allSatisfy(\.isHexDigit) { return digest.lowercased() }
+        await shell.input.write("head -c \(file.size) \"\(path)\" || exit\n")
+        var hash = SHA256()
+        var count = 0
+        while count < file.size {
+            let bytes = try await shell.receive(within: options.stallLimit)
+            bytes.withUnsafeReadableBytes { hash.update($0) }
+            count += bytes.readableBytes
         }
-        return (bytes, id)
+        return hash.finish().hexadecimal
     }
 
-    private func finish(_ outcome: SSHUploadOutcome) async throws -> SSHUploadOutcome {
-        try await explained { try await sftp.rename(partial, over: target) }
-        return outcome
+    /// - Returns: the words that the script wrote.
+    @discardableResult
+    private func run(_ script: String, within limit: Duration? = nil) async throws -> [Substring] {
+        let reply = try await shell.run(script, within: limit ?? options.stallLimit)
+        guard reply.status == 0 else { throw SSHTransferProblem(words: reply.text, needed: file.size) }
+        return reply.text.split(whereSeparator: \.isWhitespace)
     }
 
     private func report(_ done: UInt64) {
         options.onProgress?(SSHTransferProgress(done: done, total: file.size))
     }
-
-    private func explained<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
-        do { return try await body() } catch let failure as SFTPFailure {
-            throw await explain(failure, needed: file.size)
-        }
-    }
-
-    /// Servers call a full disk and a read-only one "Failure", so the file system itself is asked.
-    private func explain(_ failure: SFTPFailure, needed: UInt64) async -> SSHTransferProblem {
-        if failure.code == SFTPPacket.StatusCode.permissionDenied { return .permissionDenied }
-        if failure.isNoSuchFile { return .noSuchFile }
-        if let space = try? await space() {
-            if space.isReadOnly { return .readOnly }
-            if space.freeBytes < 65_536 { return .noSpace(needed: needed, free: space.freeBytes) }
-        }
-        return .server(failure.message.isEmpty ? "status \(failure.code)" : failure.message)
-    }
 }
 
-/// Writes on their way: as many as allowed go out before the first one's answer is waited for.
-private struct TransferWindow {
-    let sftp: SFTP
-    let limit: Int
-    private(set) var unconfirmed = 0
-    private var waiting: Deque<(reply: EventLoopFuture<SFTPReply>, count: Int)> = []
-
-    init(sftp: SFTP, limit: Int) {
-        self.sftp = sftp
-        self.limit = limit
-    }
-
-    /// - Returns: whether an answer has come meanwhile.
-    mutating func add(_ packet: ByteBuffer, id: UInt32, count: Int) async throws -> Bool {
-        waiting.append((sftp.submit(packet, id: id), count))
-        unconfirmed += count
-        guard waiting.count >= limit else { return false }
-        try await confirmFirst()
-        return true
-    }
-
-    mutating func drain() async throws {
-        while !waiting.isEmpty { try await confirmFirst() }
-    }
-
-    private mutating func confirmFirst() async throws {
-        let first = waiting.removeFirst()
-        try SFTP.expectSuccess(try await sftp.reply(first.reply))
-        unconfirmed -= first.count
+extension SSHTransferProblem {
+    /// By the complaint of a program, which ends with the words of strerror(3).
+    fileprivate init(words: String, needed: UInt64) {
+        let complaint = words.split(separator: "\n").last { $0.contains(": ") } ?? ""
+        let reason = complaint.split(separator: ": ").last ?? "no reason"
+        self =
+            switch reason {
+            case "Read-only file system": .readOnly
+            case "No space left on device": .noSpace(needed: needed, free: 0)
+            case "Permission denied", "Operation not permitted": .permissionDenied
+            case "No such file or directory", "Not a directory", "Directory nonexistent": .noSuchFile
+            default: .server(String(reason))
+            }
     }
 }

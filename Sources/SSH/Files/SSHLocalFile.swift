@@ -19,12 +19,7 @@ package struct SSHLocalFile: Sendable, Hashable {
         var offset: UInt64 = 0
         while true {
             try Task.checkCancellation()
-            let from = offset
-            let chunk = try await NIOThreadPool.singleton.runIfActive {
-                var buffer = ByteBuffer()
-                _ = try reader.append(to: &buffer, count: 1_048_576, at: from)
-                return buffer
-            }
+            let chunk = try await reader.read(1_048_576, at: offset)
             guard chunk.readableBytes > 0 else { break }
             chunk.withUnsafeReadableBytes { hash.update($0) }
             offset += UInt64(chunk.readableBytes)
@@ -57,29 +52,20 @@ final class LocalReader: Sendable {
 
     deinit { Platform.closeFile(descriptor) }
 
-    /// Appends up to `count` bytes of the file; fewer only at its end.
-    func append(to buffer: inout ByteBuffer, count: Int, at offset: UInt64) throws(SSHError) -> Int {
-        var total = 0
-        buffer.reserveCapacity(minimumWritableBytes: count)
-        while total < count {
-            var outcome: Result<Int, PlatformError> = .success(0)
-            buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: count - total) { free in
-                let target = UnsafeMutableRawBufferPointer(rebasing: free[..<(count - total)])
-                do throws(PlatformError) {
-                    let read = try Platform.readFile(descriptor, into: target, at: offset + UInt64(total))
-                    outcome = .success(read)
-                    return read
-                } catch {
-                    outcome = .failure(error)
-                    return 0
+    /// Up to `count` bytes of the file; fewer only at its end.
+    func read(_ count: Int, at offset: UInt64) async throws -> ByteBuffer {
+        try await NIOThreadPool.singleton.runIfActive { [self] in
+            var buffer = ByteBuffer()
+            while case let done = buffer.readableBytes, done < count {
+                let read = try buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: count - done) { free in
+                    let target = UnsafeMutableRawBufferPointer(rebasing: free[..<(count - done)])
+                    do throws(PlatformError) {
+                        return try Platform.readFile(descriptor, into: target, at: offset + UInt64(done))
+                    } catch { throw SSHError.fileUnreadable(path: path, reason: error.reason) }
                 }
+                if read == 0 { break }
             }
-            switch outcome {
-            case .failure(let error): throw .fileUnreadable(path: path, reason: error.reason)
-            case .success(0): return total
-            case .success(let read): total += read
-            }
+            return buffer
         }
-        return total
     }
 }

@@ -2,7 +2,7 @@
 
 /// How a file is transferred.
 package struct SSHTransferOptions: Sendable {
-    /// How long the server may leave a request unanswered before the transfer is given up.
+    /// How long the server may be silent, or its file not grow, before the transfer is given up.
     package var stallLimit: Duration
     /// The most to send in a second; nil for as fast as it goes.
     package var bytesPerSecond: Int?
@@ -65,6 +65,9 @@ struct TransferPace: Sendable {
         clock = options.clock
         elapsed = Self.stopwatch(options.clock)
     }
+
+    /// How much goes at a time: no more than a second's worth, so that the file grows steadily.
+    var portion: Int { min(rate ?? .max, 262_144) }
 
     private static func stopwatch(_ clock: some Clock<Duration>) -> @Sendable () -> Duration {
         let start = clock.now

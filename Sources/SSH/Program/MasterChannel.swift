@@ -51,8 +51,6 @@ struct MasterChannel: SessionChannel {
 
     func execute(_ command: String) -> Step<Void> { request("exec") { $0.writeSSHString(command) } }
 
-    func startSubsystem(_ name: String) -> Step<Void> { request("subsystem") { $0.writeSSHString(name) } }
-
     func setVariable(_ name: String, to value: String) -> Step<Void> {
         request("env") { message in
             message.writeSSHString(name)
