@@ -136,7 +136,7 @@ extension SSHError {
         case .noCommonAlgorithm, .hostKeyUnknown, .hostKeyMismatch, .hostKeyRevoked, .hostCertificateUnsupported,
             .hostKeyNotRecorded,
             .keyUnreadable, .keyUnusable, .keyNeedsPassphrase, .wrongPassphrase, .libraryUnavailable,
-            .environmentRefused, .portUnusable, .fileUnreadable, .transferFailed:
+            .portUnusable, .fileUnreadable, .transferFailed:
             false
         }
     }

@@ -34,7 +34,6 @@ package final class SSHConnection: Sendable {
     ///
     /// - Parameters:
     ///   - command: handed to the user's shell on the server as it is.
-    ///   - environment: variables to set for it; a server takes only those that its `AcceptEnv` names.
     ///   - standardInput: what the command reads; its input then ends.
     ///   - timeout: counted from this call. When it passes, the channel is closed; what the command does then is up to it.
     ///   - outputLimit: bytes kept of each output stream, half from its head and half from its tail.
@@ -43,20 +42,13 @@ package final class SSHConnection: Sendable {
     /// - Throws: ``SSHError``, or `CancellationError` when the task is cancelled.
     package func execute(
         _ command: String,
-        environment: [String: String] = [:],
         standardInput: ByteBuffer = ByteBuffer(),
         timeout: Duration? = nil,
         outputLimit: Int = 1_048_576,
         onOutput: (@Sendable (SSHOutput) -> Void)? = nil
     ) async throws -> SSHCommandResult {
         let id = nextID()
-        let request = CommandRequest(
-            line: command,
-            environment: environment,
-            input: standardInput,
-            outputLimit: outputLimit,
-            onOutput: onOutput
-        )
+        let request = CommandRequest(line: command, input: standardInput, outputLimit: outputLimit, onOutput: onOutput)
         return try await perform { [endpoint] engine, promise in
             engine.start(
                 Command(id: id, endpoint: endpoint, request: request, promise: promise),

@@ -10,8 +10,7 @@ extension SSHError: CustomStringConvertible {
             hostKeyText
         case .keyUnreadable, .keyUnusable, .keyNeedsPassphrase, .wrongPassphrase, .authenticationRefused:
             loginText
-        case .channelRefused, .commandRefused, .commandTimedOut, .environmentRefused,
-            .forwardingRefused, .portUnusable:
+        case .channelRefused, .commandRefused, .commandTimedOut, .forwardingRefused, .portUnusable:
             commandText
         case .fileUnreadable, .transferFailed, .transferStalled:
             fileText
@@ -110,13 +109,11 @@ extension SSHError: CustomStringConvertible {
             "\(endpoint): the server refuses to run commands for this user; check ForceCommand and the key's options"
         case .commandTimedOut(let endpoint, let limit):
             "\(endpoint): the command did not end within \(limit) and may still run; look on the host or raise the limit"
-        case .environmentRefused(let endpoint, let name):
-            "\(endpoint): the server does not take the variable \(name); add it to AcceptEnv in its sshd_config"
         case .forwardingRefused(let endpoint, let destination, let reason):
             "\(endpoint): no connection from there to \(destination) (\(reason)); check the address and"
                 + " AllowTcpForwarding in the server's sshd_config"
-        case .portUnusable(let port, let reason):
-            "port \(port) of this machine cannot be listened on (\(reason)); choose another, or 0 for any free one"
+        case .portUnusable(let reason):
+            "no port of 127.0.0.1 can be listened on (\(reason)); check this machine's loopback and its limit of open files"
         default: ""
         }
     }

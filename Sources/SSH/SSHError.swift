@@ -54,13 +54,11 @@ package enum SSHError: Error, Equatable, Sendable {
     case commandRefused(SSHEndpoint)
     /// The command did not end in time. Its channel is closed; the process may live on.
     case commandTimedOut(SSHEndpoint, after: Duration)
-    /// The server does not let this variable be set.
-    case environmentRefused(SSHEndpoint, name: String)
     /// The server made no TCP connection to an address.
     case forwardingRefused(SSHEndpoint, to: String, reason: String)
 
-    /// A port of this machine cannot be listened on.
-    case portUnusable(Int, reason: String)
+    /// No port of this machine can be listened on.
+    case portUnusable(reason: String)
 
     /// A file on this side.
     case fileUnreadable(path: String, reason: String)

@@ -8,8 +8,6 @@ final class Command: ChannelJob {
     let isSession = true
     private let endpoint: SSHEndpoint
     private let line: String
-    /// Those that the server has not taken yet.
-    private var variables: [(name: String, value: String)]
     private var input: ByteBuffer
     private var inputEnded = false
     private var output: OutputCollector
@@ -25,7 +23,6 @@ final class Command: ChannelJob {
         self.id = id
         self.endpoint = endpoint
         self.line = request.line
-        self.variables = request.environment.sorted { $0.key > $1.key }.map { ($0.key, $0.value) }
         self.input = request.input
         self.output = OutputCollector(limit: request.outputLimit)
         self.errors = OutputCollector(limit: request.outputLimit)
@@ -70,7 +67,6 @@ final class Command: ChannelJob {
             stage = .closing(channel)
             return .done
         }
-        if let opening = setVariables(in: channel) { return opening }
         switch channel.execute(line) {
         case .later:
             // Right behind the request, which never stops half-sent: the server need not be woken for it once more. Where a
@@ -86,22 +82,6 @@ final class Command: ChannelJob {
             settle(.failure(SSHError.commandRefused(endpoint)))
             return .done
         }
-    }
-
-    /// - Returns: nil once the server has taken them all.
-    private func setVariables(in channel: any SessionChannel) -> ChannelOpening? {
-        while let variable = variables.last {
-            switch channel.setVariable(variable.name, to: variable.value) {
-            case .later: return .later
-            case .done: variables.removeLast()
-            case .failed(let failure) where failure.endsSession: return .broken(failure)
-            case .failed:
-                stage = .closing(channel)
-                settle(.failure(SSHError.environmentRefused(endpoint, name: variable.name)))
-                return .done
-            }
-        }
-        return nil
     }
 
     func pump() throws(LibraryFailure) -> Bool {
@@ -173,7 +153,6 @@ final class Command: ChannelJob {
 /// What a caller wants to run.
 struct CommandRequest: Sendable {
     let line: String
-    let environment: [String: String]
     let input: ByteBuffer
     let outputLimit: Int
     let onOutput: (@Sendable (SSHOutput) -> Void)?

@@ -34,8 +34,6 @@ protocol SessionChannel {
     var exit: SSHExit { get }
 
     func execute(_ command: String) -> Step<Void>
-    /// Sets a variable of the command's environment, if the server lets it.
-    func setVariable(_ name: String, to value: String) -> Step<Void>
 
     /// Hands over all that has arrived on a stream.
     ///

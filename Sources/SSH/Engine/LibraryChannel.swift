@@ -13,18 +13,6 @@ struct LibraryChannel: SessionChannel {
         session.step(libssh2_channel_process_startup(raw, "exec", 4, command, CUnsignedInt(command.utf8.count)))
     }
 
-    func setVariable(_ name: String, to value: String) -> Step<Void> {
-        session.step(
-            libssh2_channel_setenv_ex(
-                raw,
-                name,
-                CUnsignedInt(name.utf8.count),
-                value,
-                CUnsignedInt(value.utf8.count)
-            )
-        )
-    }
-
     func drain(_ stream: ChannelOutput, _ body: (UnsafeRawBufferPointer) -> Void) throws(LibraryFailure) -> Int {
         let outcome = withUnsafeTemporaryAllocation(byteCount: 32_768, alignment: 16) {
             scratch -> Result<Int, LibraryFailure> in

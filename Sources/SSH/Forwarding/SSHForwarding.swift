@@ -27,17 +27,15 @@ package final class SSHForwarding: Sendable {
 }
 
 extension SSHConnection {
-    /// Listens on a port of the loopback; each connection to it goes through the server to `host` and `port`.
+    /// Listens on a free port of the loopback; each connection to it goes through the server to `host` and `port`.
     ///
     /// - Parameters:
-    ///   - localPort: 0 for one that is free.
     ///   - connectLimit: how long the server may take to connect.
     ///   - onFailure: called on the event loop when a connection could not be made from the server.
-    /// - Throws: ``SSHError/portUnusable(_:reason:)``.
+    /// - Throws: ``SSHError/portUnusable(reason:)``.
     package func forward(
         to host: String,
         port: Int,
-        localPort: Int = 0,
         connectLimit: Duration = .seconds(10),
         onFailure: (@Sendable (any Error) -> Void)? = nil
     ) async throws -> SSHForwarding {
@@ -47,12 +45,12 @@ extension SSHConnection {
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
         do {
-            let listener = try await bootstrap.bind(host: "127.0.0.1", port: localPort).get()
+            let listener = try await bootstrap.bind(host: "127.0.0.1", port: 0).get()
             closing.whenComplete { _ in listener.close(promise: nil) }
-            return SSHForwarding(listener, port: listener.localAddress?.port ?? localPort, children: children)
+            return SSHForwarding(listener, port: listener.localAddress?.port ?? 0, children: children)
         } catch {
             let reason = (error as? IOError).map { Platform.message(ofErrno: $0.errnoCode) } ?? "\(error)"
-            throw SSHError.portUnusable(localPort, reason: reason)
+            throw SSHError.portUnusable(reason: reason)
         }
     }
 
@@ -81,23 +79,6 @@ extension SSHConnection {
                     socket.start(stream, on: engine.value, limit: connectLimit)
                 }
             }
-    }
-
-    /// Forwards a free port for the time of `body`, which is given the port.
-    package func withForwardedPort<Value>(
-        to host: String,
-        port: Int,
-        _ body: (_ localPort: Int) async throws -> Value
-    ) async throws -> Value {
-        let forwarding = try await forward(to: host, port: port)
-        do {
-            let value = try await body(forwarding.port)
-            await forwarding.close()
-            return value
-        } catch {
-            await forwarding.close()
-            throw error
-        }
     }
 }
 

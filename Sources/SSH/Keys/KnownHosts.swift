@@ -28,8 +28,6 @@ package struct KnownHosts: Sendable {
 
     /// The first file's name in messages.
     package let source: String
-    /// Numbers of the lines that are neither entries nor comments; they are ignored, as OpenSSH does.
-    package private(set) var unreadableLines: [Int] = []
     private var entries: [Entry] = []
     private var indexOfPlainNames: [String: [Int]] = [:]
     private var patternEntries: [Int] = []
@@ -49,9 +47,8 @@ package struct KnownHosts: Sendable {
     mutating func append(line: Substring, number: Int, source: String) {
         let fields = line.split(whereSeparator: \.isWhitespace)
         guard let first = fields.first, !first.hasPrefix("#") else { return }
-        guard let entry = Entry(fields: fields, location: "\(source):\(number)") else {
-            return unreadableLines.append(number)
-        }
+        // A line that is no entry is ignored, as OpenSSH does.
+        guard let entry = Entry(fields: fields, location: "\(source):\(number)") else { return }
         if let names = entry.names.plainNames {
             for name in names { indexOfPlainNames[name, default: []].append(entries.count) }
         } else {

@@ -49,17 +49,8 @@ struct MasterChannel: SessionChannel {
 
     // MARK: Requests
 
-    func execute(_ command: String) -> Step<Void> { request("exec") { $0.writeSSHString(command) } }
-
-    func setVariable(_ name: String, to value: String) -> Step<Void> {
-        request("env") { message in
-            message.writeSSHString(name)
-            message.writeSSHString(value)
-        }
-    }
-
     /// Asks once; the next calls look for the answer.
-    private func request(_ kind: String, _ details: (inout ByteBuffer) -> Void) -> Step<Void> {
+    func execute(_ command: String) -> Step<Void> {
         session.receive()
         do throws(LibraryFailure) { try session.check() } catch { return .failed(error) }
         if let answer = state.answer {
@@ -71,9 +62,9 @@ struct MasterChannel: SessionChannel {
         state.isAsking = true
         session.send(.request) { message in
             message.writeInteger(state.remoteID)
-            message.writeSSHString(kind)
+            message.writeSSHString("exec")
             message.writeInteger(UInt8(1))
-            details(&message)
+            message.writeSSHString(command)
         }
         return .later
     }
