@@ -1,101 +1,69 @@
-// A machine that is gone without a word, as after a power failure: only silence tells.
+// Silence: of a machine that is gone without a word, and of connections that only have nothing to do.
 import Foundation
-import NIOPosix
 import SSH
 import TestSupport
 import Testing
 
-/// An sshd in a network of its own, which can be cut off.
-private struct FarServer {
-    private static let (near, far) = ("10.213.7.1", "10.213.7.2")
-    private static let network = "evenkeel-\(getpid())"
-    private static let cable = "ek\(getpid())"
-
-    let endpoint: SSHEndpoint
-    private let process: ChildProcess
-
-    /// - Returns: nil where this user may make no networks.
-    init?(like server: SSHServer) async throws {
-        let isMade = try await Self.shell(
-            """
-            ip netns add \(Self.network)
-            ip link add \(Self.cable) type veth peer name far netns \(Self.network)
-            ip addr add \(Self.near)/30 dev \(Self.cable)
-            ip link set \(Self.cable) up
-            ip -n \(Self.network) addr add \(Self.far)/30 dev far
-            ip -n \(Self.network) link set far up
-            """
-        )
-        guard isMade else {
-            try await Self.removeNetwork()
-            return nil
-        }
-        endpoint = SSHEndpoint(host: Self.far, port: server.port, user: server.endpoint.user)
-        let configuration = server.path("sshd_config")
-        let sshd = "/usr/sbin/sshd -D -f \(configuration) -o ListenAddress=\(Self.far)"
-        process = try ChildProcess("/bin/sh", ["-c", "exec ip netns exec \(Self.network) \(sshd)"])
-    }
-
-    /// What is sent there is still taken, and nothing comes back.
-    func fallSilent() async throws {
-        try #require(try await Self.shell("ip -n \(Self.network) route add blackhole \(Self.near)"))
-    }
-
-    func stop() async throws {
-        for id in try ChildProcess.children(of: process.id) + [process.id] { kill(id, SIGKILL) }
-        await process.end()
-        try await Self.removeNetwork()
-    }
-
-    private static func removeNetwork() async throws {
-        _ = try await shell("ip link del \(cable) || true; ip netns del \(network)")
-    }
-
-    private static func shell(_ script: String) async throws -> Bool {
-        try await ChildProcess("/bin/sh", ["-ec", "exec 2>/dev/null\n\(script)"]).end() == 0
-    }
-}
-
 @Suite struct DeadPeerTests {
-    private func connect(_ server: SSHServer, at endpoint: SSHEndpoint) async throws -> SSHConnection {
-        let known = KnownHosts(text: "[\(endpoint.host)]:\(endpoint.port) \(try server.publicKey())")
-        for _ in 0..<500 {
-            do {
-                return try await SSHConnection.connect(
-                    to: endpoint,
-                    credentials: [server.credential()],
-                    hostKeys: .strict(known),
-                    timeouts: SSHTimeouts(keepalive: .seconds(1)),
-                    on: MultiThreadedEventLoopGroup.singleton
-                )
-            } catch SSHError.connectionRefused {
-                // It does not listen yet.
-                try await Task.sleep(for: .milliseconds(10))
-            }
-        }
-        throw SSHServer.Failure(reason: "the far server does not listen")
+    /// Side by side, as each takes seconds of real time.
+    @Test func `silence ends a connection only where the other side is gone`() async throws {
+        async let gone: Void = goneMachineIsNoticed()
+        async let asked: Void = idleConnectionAnswersTheServer()
+        async let behind: Void = idleServerBehindJumpHostStays()
+        _ = try await (gone, asked, behind)
     }
 
-    @Test func `a machine that is gone is noticed while a command is silent`() async throws {
-        try await SSHServer.run { server in
-            guard let far = try await FarServer(like: server) else { return }
-            let outcome = await Result {
-                let connection = try await connect(server, at: far.endpoint)
-                let (started, starts) = AsyncStream.makeStream(of: Void.self)
-                let running = Task {
-                    try await connection.execute("echo up; sleep 60", timeout: .seconds(30)) { _ in starts.yield() }
+    private func idleConnectionAnswersTheServer() async throws {
+        try await SSHServer.connected(["ClientAliveInterval 1", "ClientAliveCountMax 1"]) { server, idle in
+            try await idle.expectUsable()
+            _ = try await server.connect().execute("sleep 4")
+            try await idle.expectUsable()
+        }
+    }
+
+    private func idleServerBehindJumpHostStays() async throws {
+        try await SSHServer.connected { server, jump in
+            let last = try await server.connect(timeouts: SSHTimeouts(keepalive: .milliseconds(500)), through: jump)
+            // Longer than three times the silence that would end it.
+            #expect(try await last.output(of: "sleep 2; echo on") == "on\n")
+            try await last.expectUsable()
+        }
+    }
+
+    /// An sshd in a network of its own is cut off, where this user may make networks.
+    private func goneMachineIsNoticed() async throws {
+        let (near, far, network, cable) = ("10.213.7.1", "10.213.7.2", "evenkeel-\(getpid())", "ek\(getpid())")
+        func succeeds(_ script: String) async throws -> Bool {
+            try await ChildProcess("/bin/sh", ["-ec", "exec 2>/dev/null\n\(script)"]).end() == 0
+        }
+        let wiring = """
+            ip netns add \(network)
+            ip link add \(cable) type veth peer name far netns \(network)
+            ip addr add \(near)/30 dev \(cable)
+            ip link set \(cable) up
+            ip -n \(network) addr add \(far)/30 dev far
+            ip -n \(network) link set far up
+            """
+        let outcome = await Result {
+            guard try await succeeds(wiring) else { return }
+            try await SSHServer.run { server in
+                let log = try server.write("", to: "far")
+                let sshd = "/usr/sbin/sshd -D -f \(server.path("sshd_config")) -E \(log) -o ListenAddress=\(far)"
+                let process = try ChildProcess("/bin/sh", ["-c", "exec ip netns exec \(network) \(sshd)"])
+                defer {
+                    for id in ((try? ChildProcess.children(of: process.id)) ?? []) + [process.id] { kill(id, SIGKILL) }
                 }
-                for await _ in started { break }
-                try await far.fallSilent()
-                let error = await #expect(throws: SSHError.self) { try await running.value }
-                guard case .connectionLost(far.endpoint, _) = error else {
-                    Issue.record("unexpected: \(String(describing: error))")
-                    return
-                }
+                try await wait { try server.text("far").contains("listening on \(far)") }
+                let endpoint = SSHEndpoint(host: far, port: server.port, user: server.endpoint.user)
+                let connection = try await server.connect(to: endpoint, timeouts: SSHTimeouts(keepalive: .seconds(1)))
+                let running = await connection.startLongCommand(timeout: .seconds(30))
+                // What is sent there is still taken, and nothing comes back.
+                try await runProgram("ip", "-n", network, "route", "add", "blackhole", near)
+                await expectFailure("\(endpoint): connection lost") { try await running.value }
                 #expect(!connection.isOpen)
             }
-            try await far.stop()
-            try outcome.get()
         }
+        _ = try await succeeds("ip link del \(cable) || true; ip netns del \(network)")
+        try outcome.get()
     }
 }

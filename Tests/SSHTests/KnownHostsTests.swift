@@ -1,4 +1,5 @@
 // What known_hosts files say about keys.
+import TestSupport
 import Testing
 
 @testable import SSH
@@ -18,127 +19,93 @@ import Testing
         """
 
     struct Case: Sendable, CustomTestStringConvertible {
-        let name: String
-        let text: String
-        var host = "node-1.example"
-        var port = 22
-        var key = KnownHostsTests.a
+        let testDescription: String
         let verdict: KnownHosts.Verdict
-        var testDescription: String { name }
+        let ask: @Sendable () throws -> KnownHosts.Verdict
+
+        init(
+            _ name: String,
+            _ text: String,
+            _ verdict: KnownHosts.Verdict,
+            host: String = "node-1.example",
+            port: Int = 22,
+            key: String = a
+        ) {
+            (testDescription, self.verdict) = (name, verdict)
+            ask = { KnownHosts(text: text).verdict(on: try KnownHostsTests.key(key), host: host, port: port) }
+        }
     }
 
-    static func pin(_ text: String, line: Int) -> KnownHosts.Pin {
-        let key = HostKey(base64: text.split(separator: " ")[1])
-        return KnownHosts.Pin(
-            location: "known_hosts:\(line)",
-            type: key?.type ?? "",
-            fingerprint: key?.fingerprint ?? ""
-        )
+    static func key(_ text: String) throws -> HostKey { try #require(HostKey(base64: text.split(separator: " ")[1])) }
+
+    static func pin(_ text: String, line: Int, in file: String = "known_hosts") -> KnownHosts.Pin {
+        let key = try? key(text)
+        return KnownHosts.Pin(location: "\(file):\(line)", type: key?.type ?? "", fingerprint: key?.fingerprint ?? "")
     }
 
     static let new = KnownHosts.Verdict.unknown(listedTypes: [])
 
     static let cases: [Case] = [
-        Case(name: "an empty file knows nobody", text: "", verdict: new),
-        Case(name: "a plain name", text: "node-1.example \(a)", verdict: .trusted),
-        Case(name: "a comment at the end", text: "node-1.example \(a) root@node-1 # x", verdict: .trusted),
-        Case(name: "tabs and leading blanks", text: "  node-1.example\t\(a)", verdict: .trusted),
-        Case(name: "names are case-blind", text: "Node-1.EXAMPLE \(a)", host: "NODE-1.example", verdict: .trusted),
-        Case(name: "a list of names", text: "x,node-1.example,10.0.0.1 \(a)", host: "10.0.0.1", verdict: .trusted),
-        Case(name: "another name", text: "node-10.example \(a)", verdict: new),
-        Case(name: "a name is no prefix", text: "node-1 \(a)", verdict: new),
-        Case(name: "a commented line", text: "#node-1.example \(a)", verdict: new),
-        Case(name: "the second of two keys", text: "node-1.example \(b)\nnode-1.example \(a)", verdict: .trusted),
+        Case("an empty file knows nobody", "", new),
+        Case("a plain name", "node-1.example \(a)", .trusted),
+        Case("a comment at the end", "node-1.example \(a) root@node-1 # x", .trusted),
+        Case("tabs and leading blanks", "  node-1.example\t\(a)", .trusted),
+        Case("names are case-blind", "Node-1.EXAMPLE \(a)", .trusted, host: "NODE-1.example"),
+        Case("a list of names", "x,node-1.example,10.0.0.1 \(a)", .trusted, host: "10.0.0.1"),
+        Case("another name", "node-10.example \(a)", new),
+        Case("a name is no prefix", "node-1 \(a)", new),
+        Case("a commented line", "#node-1.example \(a)", new),
+        Case("the second of two keys", "node-1.example \(b)\nnode-1.example \(a)", .trusted),
         Case(
-            name: "other keys of the type",
-            text: "# c\nnode-1.example \(b)\nnode-1.example \(c)",
-            verdict: .mismatch(expected: [pin(b, line: 2), pin(c, line: 3)])
+            "other keys of the type",
+            "# c\nnode-1.example \(b)\nnode-1.example \(c)",
+            .mismatch(expected: [pin(b, line: 2), pin(c, line: 3)])
         ),
+        Case("a key of another type", "node-1.example \(e)", .unknown(listedTypes: ["ecdsa-sha2-nistp256"])),
+        Case("the port's own line", "[node-1.example]:2222 \(a)", .trusted, port: 2222),
+        Case("another port's line", "[node-1.example]:2223 \(a)", new, port: 2222),
+        Case("a port's line on port 22", "[node-1.example]:2222 \(a)", new),
+        Case("the bare name vouches on a port", "node-1.example \(a)", .trusted, port: 2222),
+        Case("the bare name accuses on no port", "node-1.example \(b)", new, port: 2222),
+        Case("a wildcard", "*.example \(a)", .trusted),
+        Case("a wildcard in the middle", "node-*.ex*ple \(a)", .trusted),
+        Case("a question mark", "node-?.example \(a)", .trusted),
+        Case("too few question marks", "node-?.example \(a)", new, host: "node-12.example"),
+        Case("a wildcard with a port", "[127.*]:2222 \(a)", .trusted, host: "127.0.1.7", port: 2222),
+        Case("negation excludes", "*.example,!node-1.example \(a)", new),
+        Case("negation of others", "*.example,!node-2.example \(a)", .trusted),
+        Case("negation alone admits nobody", "!node-2.example \(a)", new),
+        Case("a hashed name", hashed, .trusted),
+        Case("a hashed address", hashed, .trusted, host: "10.0.0.1"),
+        Case("a hashed name with a port", hashed, .trusted, host: "node-2.example", port: 2222, key: b),
+        Case("a name that is not hashed", hashed, new, host: "node-3.example"),
+        Case("a hashed name with another key", hashed, .mismatch(expected: [pin(a, line: 1)]), key: c),
+        Case("a revoked key", "@revoked * \(a)", .revoked(pin(a, line: 1))),
+        Case("revoked and trusted", "node-1.example \(a)\n@revoked node-1.example \(a)", .revoked(pin(a, line: 2))),
+        Case("another key is revoked", "node-1.example \(a)\n@revoked * \(b)", .trusted),
+        Case("only an authority", "@cert-authority *.example \(b)", .certificateAuthorityOnly(pin(b, line: 1))),
+        Case("an authority beside a key", "@cert-authority * \(b)\nnode-1.example \(a)", .trusted),
+        Case("an authority's key is no host key", "@cert-authority other \(a)", new),
+        Case("an unknown marker", "@trusted node-1.example \(a)", new),
+        Case("a damaged key", "node-1.example ssh-ed25519 AAAA!", new),
+        Case("a key that is not of its stated type", "* ssh-rsa \(a.split(separator: " ")[1])", new),
         Case(
-            name: "a key of another type",
-            text: "node-1.example \(e)",
-            verdict: .unknown(listedTypes: ["ecdsa-sha2-nistp256"])
-        ),
-        Case(name: "the port's own line", text: "[node-1.example]:2222 \(a)", port: 2222, verdict: .trusted),
-        Case(name: "another port's line", text: "[node-1.example]:2223 \(a)", port: 2222, verdict: new),
-        Case(name: "a port's line on port 22", text: "[node-1.example]:2222 \(a)", verdict: new),
-        Case(name: "the bare name vouches on a port", text: "node-1.example \(a)", port: 2222, verdict: .trusted),
-        Case(name: "the bare name accuses on no port", text: "node-1.example \(b)", port: 2222, verdict: new),
-        Case(name: "a wildcard", text: "*.example \(a)", verdict: .trusted),
-        Case(name: "a wildcard in the middle", text: "node-*.ex*ple \(a)", verdict: .trusted),
-        Case(name: "a question mark", text: "node-?.example \(a)", verdict: .trusted),
-        Case(name: "too few question marks", text: "node-?.example \(a)", host: "node-12.example", verdict: new),
-        Case(
-            name: "a wildcard with a port",
-            text: "[127.*]:2222 \(a)",
-            host: "127.0.1.7",
-            port: 2222,
-            verdict: .trusted
-        ),
-        Case(name: "negation excludes", text: "*.example,!node-1.example \(a)", verdict: new),
-        Case(name: "negation of others", text: "*.example,!node-2.example \(a)", verdict: .trusted),
-        Case(name: "negation alone admits nobody", text: "!node-2.example \(a)", verdict: new),
-        Case(name: "a hashed name", text: hashed, verdict: .trusted),
-        Case(name: "a hashed address", text: hashed, host: "10.0.0.1", verdict: .trusted),
-        Case(
-            name: "a hashed name with a port",
-            text: hashed,
-            host: "node-2.example",
-            port: 2222,
-            key: b,
-            verdict: .trusted
-        ),
-        Case(name: "a name that is not hashed", text: hashed, host: "node-3.example", verdict: new),
-        Case(
-            name: "a hashed name with another key",
-            text: hashed,
-            key: c,
-            verdict: .mismatch(expected: [pin(a, line: 1)])
-        ),
-        Case(name: "a revoked key", text: "@revoked * \(a)", verdict: .revoked(pin(a, line: 1))),
-        Case(
-            name: "revoked and trusted",
-            text: "node-1.example \(a)\n@revoked node-1.example \(a)",
-            verdict: .revoked(pin(a, line: 2))
-        ),
-        Case(name: "another key is revoked", text: "node-1.example \(a)\n@revoked * \(b)", verdict: .trusted),
-        Case(
-            name: "only an authority",
-            text: "@cert-authority *.example \(b)",
-            verdict: .certificateAuthorityOnly(pin(b, line: 1))
-        ),
-        Case(name: "an authority beside a key", text: "@cert-authority * \(b)\nnode-1.example \(a)", verdict: .trusted),
-        Case(name: "an authority's key is no host key", text: "@cert-authority other \(a)", verdict: new),
-        Case(name: "an unknown marker", text: "@trusted node-1.example \(a)", verdict: new),
-        Case(name: "a damaged key", text: "node-1.example ssh-ed25519 AAAA!", verdict: new),
-        Case(
-            name: "a key that is not of its stated type",
-            text: "node-1.example ssh-rsa AAAAC3NzaC1lZDI1NTE5AAAAIBCh3qcRzaktSvcsGIIoQ9plGpERWgn5PYcN5VlbbNQp",
-            verdict: new
+            "unreadable lines before",
+            "\nhalf a-line\n@what x \(a)\r\n|1|x|y \(a)\n* \(b)",
+            .mismatch(expected: [pin(b, line: 5)])
         ),
     ]
 
-    @Test(arguments: cases) func `a file's verdict`(_ entry: Case) throws {
-        let key = try #require(HostKey(base64: entry.key.split(separator: " ")[1]))
-        #expect(KnownHosts(text: entry.text).verdict(on: key, host: entry.host, port: entry.port) == entry.verdict)
-    }
+    @Test(arguments: cases) func `a file's verdict`(_ entry: Case) throws { #expect(try entry.ask() == entry.verdict) }
 
-    @Test func `fingerprints are OpenSSH's`() throws {
-        let expected = [
-            Self.a: "SHA256:u16CWWlo4D3pnVSalBHn5HsegE/E9adMTbcgalgi1QI",
-            Self.b: "SHA256:rd2YE0f5cpHU3UPhCE3uDklLClLEGRDrwwrARWcnkVM",
-            Self.e: "SHA256:EkS3gukOxdNs+rv7AK/XZD5HCzUIoHDlkpWVpDwAA7k",
-        ]
-        for (text, fingerprint) in expected {
-            let key = try #require(HostKey(base64: text.split(separator: " ")[1]))
-            #expect(key.fingerprint == fingerprint)
-            #expect(key.text == text)
-        }
-    }
-
-    @Test func `unreadable lines are numbered, comments and blanks are not`() {
-        let text = "# comment\n\nnode-1.example \(Self.a)\nhalf a-line\n@what x \(Self.a)\r\n|1|x|y \(Self.a)"
-        #expect(KnownHosts(text: text).unreadableLines == [4, 5, 6])
+    @Test(arguments: [
+        (a, "SHA256:u16CWWlo4D3pnVSalBHn5HsegE/E9adMTbcgalgi1QI"),
+        (b, "SHA256:rd2YE0f5cpHU3UPhCE3uDklLClLEGRDrwwrARWcnkVM"),
+        (e, "SHA256:EkS3gukOxdNs+rv7AK/XZD5HCzUIoHDlkpWVpDwAA7k"),
+    ])
+    func `fingerprints are OpenSSH's`(text: String, fingerprint: String) throws {
+        let key = try Self.key(text)
+        #expect(key.fingerprint == fingerprint && key.text == text)
     }
 
     @Test func `the listed key types come once each, without markers, in the file's order`() {
@@ -154,5 +121,56 @@ import Testing
         let rsaFirst = LibSSH2.Offer.algorithms(.hostKey, listedTypes: ["ssh-rsa", "unheard-of"])
         #expect(rsaFirst.starts(with: ["rsa-sha2-512", "rsa-sha2-256", "ssh-rsa", "ssh-ed25519"]))
         #expect(!rsaFirst.contains("unheard-of"))
+    }
+}
+
+/// Random and mutated files: a verdict, but no crash and no hang, and never trust in a key that is not there.
+@Suite struct KnownHostsFuzzTests {
+    private static let key = "AAAAC3NzaC1lZDI1NTE5AAAAIBCh3qcRzaktSvcsGIIoQ9plGpERWgn5PYcN5VlbbNQp"
+    private static let stranger = "AAAAC3NzaC1lZDI1NTE5AAAAIBCh3qcRzaktSvcsGIIoQ9plGpERWgn5PYcN5VlbbNQq"
+    private static let words = [
+        "host", "[host]:22", "*", "?", "!", "!*", ",", " ", "\t", "\n", "\r\n", "#", "@revoked", "@cert-authority",
+        "@x",
+        "|1|", "|", "AAAA", "=", "ssh-ed25519", "ssh-rsa", key, "\0", "ü", "日本", "[", "]", ":", "22", "-1",
+        "|1|F1E1KeoE/eEWhi10WpGv4OdiO6Y=|3988QV0VE8wmZL7suNrYQLITLCg=",
+        String(repeating: "*", count: 60), String(repeating: "a*", count: 40),
+    ]
+
+    private func judge(_ text: String) throws -> KnownHosts.Verdict {
+        let stranger = try #require(HostKey(base64: Self.stranger))
+        let known = KnownHosts(text: text)
+        _ = known.verdict(on: stranger, host: String(repeating: "a", count: 200), port: 22)
+        _ = known.server(host: "", port: 0)
+        return known.verdict(on: stranger, host: "host", port: 22)
+    }
+
+    @Test(arguments: 0..<300)
+    func `random text never vouches for a stranger`(seed: Int) throws {
+        var generator = SplitMix(seed: UInt64(seed))
+        let text = (0..<generator.below(200)).map { _ in Self.words[generator.below(Self.words.count)] }
+        #expect(try judge(text.joined()) != .trusted)
+    }
+
+    @Test(arguments: 0..<300)
+    func `a good file with some bytes changed never vouches for a stranger`(seed: Int) throws {
+        var generator = SplitMix(seed: UInt64(seed) &+ 5_000)
+        var bytes = Array("# hosts\nhost,other ssh-ed25519 \(Self.key)\n@revoked * ssh-ed25519 \(Self.key)\n".utf8)
+        for _ in 0..<(1 + generator.below(6)) {
+            let place = generator.below(bytes.count)
+            switch generator.below(3) {
+            case 0: bytes[place] = UInt8(generator.below(256))
+            case 1: bytes.remove(at: place)
+            default: bytes.insert(UInt8(generator.below(256)), at: place)
+            }
+        }
+        let verdict = try judge(String(decoding: bytes, as: UTF8.self))
+        // One letter may by chance become the stranger's.
+        if !String(decoding: bytes, as: UTF8.self).contains(Self.stranger) { #expect(verdict != .trusted) }
+    }
+
+    @Test func `patterns full of stars take no time`() throws {
+        let stars = String(repeating: "*a", count: 200) + "b"
+        let text = String(repeating: "\(stars) ssh-ed25519 \(Self.key)\n", count: 50)
+        #expect(try judge(text) == .unknown(listedTypes: []))
     }
 }

@@ -13,16 +13,18 @@ import Testing
 
     private func compare(_ cases: [ConfigCase]) async throws {
         var refused = 0
-        try await SSHOracle.run(cases) { item, file, expected in
-            let about = Comment(rawValue: "\(item.name)\n\(item.config)\nasked for \(item.host)")
-            do {
-                let config = try SSHConfig(file: file, Self.surroundings)
-                let found = try config.host(item.host)
-                if expected == nil { _ = try config.way(to: found) }
-                #expect(SSHOracle.Answer(found) == expected, about)
-            } catch {
-                refused += 1
-                #expect(expected == nil, "\(error)\n\(item.name)\n\(item.config)\nasked for \(item.host)")
+        try await inFolder { folder in
+            for (item, (file, expected)) in zip(cases, try await SSHOracle.ask(cases, in: folder)) {
+                let about = "\(item.name)\n\(item.config)\nasked for \(item.host)"
+                do {
+                    let config = try SSHConfig(file: file, Self.surroundings)
+                    let found = try config.host(item.host)
+                    if expected == nil { _ = try config.way(to: found) }
+                    #expect(SSHOracle.Answer(found) == expected, "\(about)")
+                } catch {
+                    refused += 1
+                    #expect(expected == nil, "\(error)\n\(about)")
+                }
             }
         }
         #expect(refused < cases.count / 2)
@@ -45,8 +47,7 @@ private enum RandomConfig {
     ]
     private static let patterns = [
         "n1", "n?", "N1", "*", "web-*", "db*", "*.x", "10.*", "10.3.0.?", "!db*", "!n1", "!*.x", "bastion", "zz",
-        "\"n1\"",
-        "*.corp.example", "'web-1'",
+        "\"n1\"", "*.corp.example", "'web-1'",
     ]
     private static let criteria = [
         "all", "final", "!final", "canonical", "host n1", "host 10.*", "host *,!db*", "!host db*", "host=\"n1,n2\"",
@@ -57,14 +58,12 @@ private enum RandomConfig {
     private static let settings = [
         "HostName 10.4.0.1", "HostName %h.corp.example", "HostName 10.1", "HostName Upper.Example", "User kim",
         "User \"tom\"", "User=ops", "USER 'ops'", "Port 2222", "Port = 2200", "Port=\"23\"",
-        "IdentityFile ~/.ssh/k_%h_%r",
-        "IdentityFile ${HOME}/k", "IdentityFile /k/%n-%p", "IdentityFile none", "IdentityFile /k/a",
-        "IdentityFile /k/%C",
-        "CertificateFile /k/%h-cert.pub", "CertificateFile ~/c", "ProxyJump none", "ProxyJump b1",
-        "ProxyJump jo@b1:2222,b2",
-        "ProxyJump ssh://jo@10.3.0.1:2222", "ProxyJump %r@10.3.0.1", "ProxyCommand none", "ProxyCommand nc %h %p",
-        "ProxyCommand ssh -W %h:%p b1 # way", "ProxyCommand=connect -S \"a b\" %h %p", "HostKeyAlias Alias",
-        "HostKeyAlias %h", "UserKnownHostsFile ~/kh /k/%k", "UserKnownHostsFile none", "UserKnownHostsFile %d/%u",
+        "IdentityFile ~/.ssh/k_%h_%r", "IdentityFile ${HOME}/k", "IdentityFile /k/%n-%p", "IdentityFile none",
+        "IdentityFile /k/a", "IdentityFile /k/%C", "CertificateFile /k/%h-cert.pub", "CertificateFile ~/c",
+        "ProxyJump none", "ProxyJump b1", "ProxyJump jo@b1:2222,b2", "ProxyJump ssh://jo@10.3.0.1:2222",
+        "ProxyJump %r@10.3.0.1", "ProxyCommand none", "ProxyCommand nc %h %p", "ProxyCommand ssh -W %h:%p b1 # way",
+        "ProxyCommand=connect -S \"a b\" %h %p", "HostKeyAlias Alias", "HostKeyAlias %h",
+        "UserKnownHostsFile ~/kh /k/%k", "UserKnownHostsFile none", "UserKnownHostsFile %d/%u",
         "GlobalKnownHostsFile /g", "IdentitiesOnly yes", "ForwardAgent yes", "ServerAliveInterval 1m", "Include inc1",
         "Include inc2", "CanonicalizeHostname yes", "CanonicalizeHostname no", "SendEnv LANG LC_*", "# a comment",
         "IgnoreUnknown Us*", "",

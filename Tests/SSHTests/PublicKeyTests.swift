@@ -1,5 +1,6 @@
 // Logins with each kind of key and certificate, from a file and from an agent.
 import Foundation
+import NIOCore
 import NIOPosix
 import TestSupport
 import Testing
@@ -7,99 +8,194 @@ import Testing
 @testable import SSH
 
 @Suite struct PublicKeyTests {
-    private func greet(_ server: SSHServer, _ credentials: [SSHCredential]) async throws -> String {
-        let connection = try await SSHConnection.connect(
-            to: server.endpoint,
-            credentials: credentials,
-            hostKeys: .strict(server.knownHosts()),
-            on: MultiThreadedEventLoopGroup.singleton
-        )
-        let text = try await connection.execute("echo hello").standardOutput.text
-        await connection.close()
-        return text
-    }
-
-    private func keygen(_ arguments: [String]) async throws {
-        try #require(await ChildProcess("/usr/bin/ssh-keygen", ["-q"] + arguments).end() == 0)
-    }
-
-    /// A server that knows no keys, only the authority that has signed the user's one.
-    private func certified(
-        _ type: String,
-        _ body: (SSHServer, _ certificate: String) async throws -> Void
-    ) async throws {
-        let authority = FileManager.default.temporaryDirectory.appending(path: "authority-\(UUID().uuidString)").path
-        try await keygen(["-t", "ed25519", "-N", "", "-f", authority])
-        defer { for file in [authority, authority + ".pub"] { try? FileManager.default.removeItem(atPath: file) } }
-        let rules = ["TrustedUserCAKeys \(authority).pub", "AuthorizedKeysFile none"]
-        try await SSHServer.run(.init(userKeyType: type, configuration: rules)) { server in
-            try await keygen(["-s", authority, "-I", "me", "-n", NSUserName(), server.userKey + ".pub"])
-            try await body(server, server.userKey + "-cert.pub")
-        }
-    }
+    private static let stranger = SSHCredential.privateKeyFile(path: testData("ed25519_plain"), passphrase: nil)
+    private static let noAgent = SSHCredential.agent(socket: "/no/such/socket")
 
     @Test(arguments: ["ed25519", "ecdsa", "rsa"])
-    func `a certificate logs in where the key alone does not`(type: String) async throws {
-        try await certified(type) { server, certificate in
-            await #expect(throws: SSHError.self) { try await greet(server, [server.credential()]) }
-            let credentials = [SSHCredential.certificateFile(path: certificate), server.credential()]
-            let text = try await greet(server, credentials)
-            #expect(text == "hello\n")
-        }
-    }
+    func `a key and its certificate log in, each from a file or from an agent`(type: String) async throws {
+        try await SSHServer.run(userKey: type) { server in
+            let (authority, certificate) = (server.path("authority"), server.userKey + "-cert.pub")
+            try await server.expectLogin(server.credential)
+            try await server.withAgent { agent in
+                try await server.addToAgent(server.userKey)
+                try await server.expectLogin(agent)
 
-    @Test(arguments: ["ed25519", "ecdsa", "rsa"])
-    func `an agent signs for a certificate, be it in the agent or in a file`(type: String) async throws {
-        try await certified(type) { server, certificate in
-            try await Agent.run { agent in
+                // From here on the server knows no keys, only the authority that has signed the user's one.
+                try await SSHKeyPairs.shared.write(to: authority)
+                try await runProgram("ssh-keygen", "-qs", authority, "-I", "me", "-n", NSUserName(), server.userKey)
+                try server.write("cert-authority \(server.publicKey("authority"))\n", to: "user.pub")
+                await #expect(throws: SSHError.self) { try await server.connect(with: [server.credential, agent]) }
+                try await server.expectLogin(.certificateFile(path: certificate), server.credential)
+                try await server.expectLogin(.certificateFile(path: certificate), agent)
                 // ssh-add takes the certificate beside the key along.
-                try await agent.add(server.userKey)
-                #expect(try await greet(server, [.agent(socket: agent.socket)]) == "hello\n")
-            }
-            let aside = certificate + ".aside"
-            try FileManager.default.moveItem(atPath: certificate, toPath: aside)
-            try await Agent.run { agent in
-                try await agent.add(server.userKey)
-                let credentials = [SSHCredential.certificateFile(path: aside), .agent(socket: agent.socket)]
-                #expect(try await greet(server, credentials) == "hello\n")
+                try await server.addToAgent(server.userKey)
+                try await server.expectLogin(agent)
             }
         }
     }
 
-    @Test(arguments: Thoroughness.cases(2, among: [("PEM", "open sesame"), ("PEM", ""), ("", ""), ("PKCS8", "")]))
-    func `an RSA key logs in on a server that takes no SHA-1`(format: String, passphrase: String) async throws {
-        let rules = ["PubkeyAcceptedAlgorithms rsa-sha2-512,rsa-sha2-256"]
-        try await SSHServer.run(.init(userKeyType: "rsa", configuration: rules)) { server in
-            if !format.isEmpty {
-                try await keygen(["-p", "-m", format, "-P", "", "-N", passphrase, "-f", server.userKey])
-            }
-            let key = server.credential(passphrase: passphrase.isEmpty ? nil : passphrase)
-            #expect(try await greet(server, [key]) == "hello\n")
+    /// Without a format it is OpenSSH's own.
+    private static let formats =
+        Thoroughness.cases(2, among: [("PEM", "open sesame"), ("PEM", ""), ("", ""), ("PKCS8", "")]) + [
+            ("", "open sesame")
+        ]
+
+    @Test(arguments: formats)
+    func `an RSA file logs in on a server that takes no SHA-1`(format: String, passphrase: String) async throws {
+        try await SSHServer.run(["PubkeyAcceptedAlgorithms rsa-sha2-512,rsa-sha2-256"], userKey: "rsa") { server in
+            let form = format.isEmpty ? "-a1" : "-m\(format)"
+            try await runProgram("ssh-keygen", "-qp", form, "-P", "", "-N", passphrase, "-f", server.userKey)
+            try await server.expectLogin(
+                .privateKeyFile(path: server.userKey, passphrase: passphrase.isEmpty ? nil : passphrase)
+            )
         }
     }
 
-    @Test func `an RSA key of an agent logs in`() async throws {
-        try await SSHServer.run(.init(userKeyType: "rsa")) { server in
-            try await Agent.run { agent in
-                try await agent.add(server.userKey)
-                #expect(try await greet(server, [.agent(socket: agent.socket)]) == "hello\n")
+    @Test(
+        .disabled(if: LibSSH2.signsRSAWithSHA2),
+        arguments: [
+            ("OpenSSH_7.1p1", "ssh-rsa"), ("OpenSSH_7.2", "rsa-sha2-512"), ("OpenSSH_10.0p2 Debian-7", "rsa-sha2-512"),
+            ("Go", "rsa-sha2-512"),
+        ]
+    )
+    func `servers from before SHA-2 are offered what they know`(software: String, algorithm: String) throws {
+        let key = try #require(
+            HostKey(blob: WireReader.field(Array("ssh-rsa".utf8)) + [UInt8](repeating: 1, count: 99))
+        )
+        let draft = try #require(LoginDraft(showing: key, to: "SSH-2.0-\(software)"))
+        var reader = WireReader(Array(draft.key))
+        let name = reader.string().map { String(decoding: $0, as: UTF8.self) }
+        #expect(name == algorithm)
+    }
+
+    @Test func `what is refused or not there is passed over, and named where nothing gets in`() async throws {
+        try await SSHServer.run { server in
+            try await server.withAgent { agent in
+                for first in [Self.stranger, Self.noAgent, agent] {
+                    try await server.expectLogin(first, server.credential)
+                }
+                try await server.addNewKeyToAgent("other")
+                let refusals: [([SSHCredential], [String])] = [
+                    ([], []), ([Self.stranger], ["publickey (\(testData("ed25519_plain")))"]),
+                    (
+                        [agent, Self.noAgent],
+                        ["publickey (agent: other)", "agent (/no/such/socket: No such file or directory)"]
+                    ),
+                ]
+                for (credentials, tried) in refusals {
+                    await #expect(throws: server.refusal(tried: tried)) { try await server.connect(with: credentials) }
+                }
             }
         }
     }
 
-    @Test func `servers from before SHA-2 are offered what they know`() throws {
-        guard !LibSSH2.signsRSAWithSHA2 else { return }
-        let blob = WireReader.field(Array("ssh-rsa".utf8)) + [UInt8](repeating: 1, count: 99)
-        let key = try #require(HostKey(blob: blob))
-        func name(_ banner: String) -> String? {
-            LoginDraft(showing: key, to: banner).flatMap { draft in
-                var reader = WireReader(Array(draft.key))
-                return reader.string().map { String(decoding: $0, as: UTF8.self) }
+    @Test func `an encrypted key needs its passphrase, which is asked for once, unless an agent holds it`() async throws
+    {
+        try await SSHServer.run(passphrase: "open sesame") { server in
+            let (path, group) = (server.userKey, MultiThreadedEventLoopGroup.singleton)
+            await #expect(throws: SSHError.wrongPassphrase(path: path)) {
+                try await server.connect(with: [.privateKeyFile(path: path, passphrase: "battery")])
+            }
+            await #expect(throws: SSHError.keyNeedsPassphrase(path: path)) { try await server.connect() }
+            await #expect(throws: SSHError.keyNeedsPassphrase(path: path)) {
+                try await SSHPrivateKey.load(path) { _ in nil }
+            }
+            try await server.expectLogin(.privateKey(SSHPrivateKey.load(path) { $0 == path ? "open sesame" : nil }))
+            try await server.expectLogin(.privateKeyFile(path: path, passphrase: "open sesame"))
+            _ = try await SSHPrivateKey.load(testData("ed25519_plain")) {
+                throw SSHServer.Failure(reason: "asked for \($0)")
+            }
+            try await server.withAgent { agent in
+                for socket in [server.path("agent"), "/no/such/socket"] {
+                    #expect(await SSHAgent.keys(socket, on: group).isEmpty)
+                }
+                try await server.addToAgent(path)
+                let key = try KnownHostsTests.key(server.publicKey("user"))
+                #expect(try SSHPrivateKey.outside(path).publicKey == key)
+                #expect(await SSHAgent.keys(server.path("agent"), on: group) == [key])
+                try await server.expectLogin(server.credential, agent)
             }
         }
-        #expect(name("SSH-2.0-OpenSSH_7.1p1") == "ssh-rsa")
-        #expect(name("SSH-2.0-OpenSSH_7.2") == "rsa-sha2-512")
-        #expect(name("SSH-2.0-OpenSSH_10.0p2 Debian-7") == "rsa-sha2-512")
-        #expect(name("SSH-2.0-Go") == "rsa-sha2-512")
+    }
+
+    @Test func `of an agent's many keys those that were asked for come first, for thirty logins at once`() async throws
+    {
+        // The server ends the login after two attempts.
+        try await SSHServer.run(["MaxAuthTries 2"]) { server in
+            try await server.withAgent { agent in
+                for number in 0..<5 { try await server.addNewKeyToAgent("other\(number)") }
+                try await server.addToAgent(server.userKey)
+                await #expect(throws: SSHError.self) { try await server.connect(with: [agent]) }
+                try await server.expectLogin(agent, server.credential)
+                let key = try KnownHostsTests.key(server.publicKey("user"))
+                try await atOnce(30) { _ in
+                    try await server.expectLogin(.agent(socket: server.path("agent"), only: [key]))
+                }
+            }
+        }
+    }
+
+    enum Misbehaviour: CaseIterable {
+        case silent, garbage, closes, endless, refusesToSign, neverSigns
+
+        func answer(_ request: ByteBuffer, on channel: any Channel, key: [UInt8]) {
+            func send(_ bytes: [UInt8]) {
+                channel.writeAndFlush(ByteBuffer(bytes: WireReader.field(bytes)), promise: nil)
+            }
+            let asksForKeys = request.getInteger(at: request.readerIndex + 4, as: UInt8.self) == 11
+            switch (self, asksForKeys) {
+            case (.silent, _), (.neverSigns, false): break
+            case (.closes, _): channel.close(promise: nil)
+            case (.garbage, _): send([12, 0xFF, 0xFF, 0xFF, 0xFF, 1, 2, 3])
+            case (.endless, _): channel.writeAndFlush(ByteBuffer(integer: UInt32.max), promise: nil)
+            case (.refusesToSign, false): send([5])
+            case (_, true): send([12, 0, 0, 0, 1] + WireReader.field(key) + WireReader.field(Array("key".utf8)))
+            }
+        }
+    }
+
+    @Test func `an agent that misbehaves is passed over within the login's limit`() async throws {
+        try await SSHServer.run { server in
+            let (key, limit) = (try KnownHostsTests.key(server.publicKey("user")).blob, Duration.seconds(3))
+            try await atOnce(Misbehaviour.allCases.count) { number in
+                let (kind, socket) = (Misbehaviour.allCases[number], server.path("agent\(number)"))
+                try await ScriptedServer.run(.init(onBytes: { kind.answer($1, on: $0, key: key) }), socket: socket) {
+                    _ in
+                    let error = await #expect(throws: SSHError.self) {
+                        try await server.connect(with: [.agent(socket: socket)], timeouts: .init(authenticate: limit))
+                    }
+                    if kind == .neverSigns, error == .timedOut(server.endpoint, .authentication, after: limit) {
+                        return
+                    }
+                    #expect(error?.description.contains("login refused") == true, "\(kind)")
+                }
+            }
+        }
+    }
+}
+
+extension SSHServer {
+    fileprivate func expectLogin(_ credentials: SSHCredential..., place: SourceLocation = #_sourceLocation) async throws
+    {
+        do { try await connect(with: credentials).expectUsable() } catch { Issue.record(error, sourceLocation: place) }
+    }
+
+    /// Runs `body` beside a real ssh-agent, whose socket is `agent` in the folder.
+    fileprivate func withAgent(_ body: (SSHCredential) async throws -> Void) async throws {
+        let process = try ChildProcess("/usr/bin/ssh-agent", ["-D", "-a", path("agent")])
+        defer { process.terminate() }
+        try await runProgram("chmod", "700", write("#!/bin/sh\necho open sesame\n", to: "askpass"))
+        try await wait { FileManager.default.fileExists(atPath: path("agent")) }
+        try await body(.agent(socket: path("agent")))
+    }
+
+    fileprivate func addToAgent(_ key: String) async throws {
+        let (socket, helper) = ("SSH_AUTH_SOCK=\(path("agent"))", "SSH_ASKPASS=\(path("askpass"))")
+        try await runProgram(socket, helper, "SSH_ASKPASS_REQUIRE=force", "ssh-add", "-q", key)
+    }
+
+    fileprivate func addNewKeyToAgent(_ comment: String) async throws {
+        try await runProgram("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", path(comment))
+        try await addToAgent(path(comment))
     }
 }

@@ -184,26 +184,13 @@ import Testing
 
     @Test func `the servers on the way have their own ways and users`() throws {
         let text = """
-            Host a
-              HostName 10.0.0.1
-              User one
-            Host b
-              HostName 10.0.0.2
-              Port 2
-              ProxyJump a
-            Host c
-              ProxyJump b
-              User three
-            Host d
-              ProxyJump x,kim@b:3
-            Host e
-              ProxyCommand connect %n %h %p %r
-              HostName 10.0.0.5
-            Host f
-              ProxyJump e
-            Host g
-              ProxyJump %r@a
-              User seven
+            Host a\n HostName 10.0.0.1\n User one
+            Host b\n HostName 10.0.0.2\n Port 2\n ProxyJump a
+            Host c\n ProxyJump b\n User three
+            Host d\n ProxyJump x,kim@b:3
+            Host e\n ProxyCommand connect %n %h %p %r\n HostName 10.0.0.5
+            Host f\n ProxyJump e
+            Host g\n ProxyJump %r@a\n User seven
             """
         #expect(try way(text, to: "a").isEmpty)
         #expect(try way(text, to: "c") == ["one@10.0.0.1:22", "ops@10.0.0.2:2"])
@@ -245,8 +232,7 @@ import Testing
     private static let words = [
         "Host", "Match", "Include", "User", "Port", "IdentityFile", "ProxyJump", "host", "all", "exec", "*", "!", "?",
         "\"", "=", "#", "%", "${", "}", "$HOME", "%h", "%%", "~/", "a,b", "@", ":", "[", "]", " ", "\t", "\r", "\n",
-        "\0",
-        "ü", "日本", "22", "none", "yes", "\\", "'", "conf.d/*", "ProxyCommand", "ssh", "-W", "%h:%p", "final",
+        "\0", "ü", "日本", "22", "none", "yes", "\\", "'", "conf.d/*", "ProxyCommand", "ssh", "-W", "%h:%p", "final",
     ]
 
     @Test(arguments: 0..<200)

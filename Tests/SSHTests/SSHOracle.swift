@@ -1,17 +1,13 @@
 // What `ssh` itself makes of a configuration.
 import Foundation
-import TestSupport
-import Testing
 
 @testable import SSH
 
 /// A configuration, and the server that is asked for.
-struct ConfigCase: Codable, Sendable, CustomTestStringConvertible {
+struct ConfigCase: Decodable {
     var name: String
     var config: String
     var host: String
-
-    var testDescription: String { name }
 }
 
 /// Asks `ssh -G` about many configurations with one process, as each takes a moment to start.
@@ -34,30 +30,24 @@ enum SSHOracle {
         "inc2": "Host *\n User inner\nHost zz\n",
     ]
 
-    /// Paths take the place of names that would be looked for in the user's own folder.
-    static func run(
-        _ cases: [ConfigCase],
-        _ body: (ConfigCase, _ file: String, _ answer: Answer?) throws -> Void
-    ) async throws {
-        let folder = FileManager.default.temporaryDirectory.appending(path: "oracle-\(UUID().uuidString)")
-        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(at: folder) }
+    /// - Returns: the file of each case, and the answer, which is nil where `ssh` refuses it.
+    static func ask(_ cases: [ConfigCase], in folder: String) async throws -> [(file: String, answer: Answer?)] {
         func write(_ text: String, _ name: String) throws {
-            try Data(text.utf8).write(to: folder.appending(path: name))
+            try Data(text.utf8).write(to: URL(filePath: "\(folder)/\(name)"))
         }
         for (name, text) in included { try write(text, name) }
         for (index, item) in cases.enumerated() {
-            try write(item.config.replacing("Include inc", with: "Include \(folder.path)/inc"), "\(index).conf")
+            // Paths take the place of names that would be looked for in the user's own folder.
+            try write(item.config.replacing("Include inc", with: "Include \(folder)/inc"), "\(index).conf")
             try write(item.host, "\(index).host")
         }
-        let shell = try ChildProcess("/bin/sh", ["-c", script, folder.path, "\(cases.count)"])
-        #expect(await shell.end() == 0)
-        for (index, item) in cases.enumerated() {
+        try await runProgram("sh", "-c", script, folder, "\(cases.count)")
+        return try cases.indices.map { index in
             func read(_ kind: String) throws -> String {
-                String(decoding: try Data(contentsOf: folder.appending(path: "\(index).\(kind)")), as: UTF8.self)
+                try String(contentsOfFile: "\(folder)/\(index).\(kind)", encoding: .utf8)
             }
-            let answer = try read("code") == "0\n" ? answer(try read("out"), try read("keys"), try read("certs")) : nil
-            try body(item, folder.appending(path: "\(index).conf").path, answer)
+            let answer = try read("code") == "0\n" ? answer(read("out"), read("keys"), read("certs")) : nil
+            return ("\(folder)/\(index).conf", answer)
         }
     }
 
@@ -101,9 +91,7 @@ enum SSHOracle {
 
 extension SSHOracle.Answer {
     init(_ found: SSHConfigHost) {
-        host = found.host
-        port = "\(found.port)"
-        user = found.user
+        (host, port, user, hostKeyAlias) = (found.host, "\(found.port)", found.user, found.hostKeyAlias)
         // Blanks part names in the other answer.
         func parts(_ paths: [String]) -> [String] {
             paths.flatMap { $0.split(whereSeparator: \.isWhitespace).map(String.init) }
@@ -111,7 +99,6 @@ extension SSHOracle.Answer {
         identityFiles = parts(found.identityFiles)
         certificateFiles = parts(found.certificateFiles)
         knownHostsFiles = parts(found.knownHostsFiles)
-        hostKeyAlias = found.hostKeyAlias
         switch found.proxy {
         case .straight: break
         case .jumps(let list): jumps = SSHJumpHost.list(list) ?? []

@@ -1,106 +1,138 @@
-// A TCP server that misbehaves in one fixed way.
+// Small servers whose every move a test decides.
 import NIOCore
 import NIOPosix
 import SSH
 import Synchronization
 
-/// Accepts connections ; what happens then is up to its `Behaviour`.
-final class ScriptedServer: Sendable {
-    enum Behaviour: Sendable {
-        case silent
-        case dropsAtOnce
-        case says(String)
+/// Listens on a free port of the loopback, or on a Unix socket.
+struct ScriptedServer: Sendable {
+    typealias Reaction = @Sendable (any Channel) -> Void
+
+    /// What it does when somebody connects, sends bytes, and has no more to send.
+    struct Script: Sendable {
+        var onConnect: Reaction = { _ in }
+        var onBytes: @Sendable (any Channel, ByteBuffer) -> Void = { _, _ in }
+        /// What is still to be written comes first.
+        var onEnd: Reaction = { $0.sayAndClose("") }
+
+        static let silent = Script()
+        static let dropsAtOnce = Script(onConnect: { $0.close(promise: nil) })
+        static let echoes = Script(onBytes: { $0.writeAndFlush($1, promise: nil) })
+
+        static func says(_ text: String) -> Script { Script(onConnect: { $0.sayAndClose(text) }) }
+
         /// Says it again and again, as fast as it is taken.
-        case repeats(String)
+        static func repeats(_ text: String) -> Script { Script(onConnect: { $0.pour(ByteBuffer(string: text)) }) }
     }
 
-    private final class Script: ChannelInboundHandler, Sendable {
-        typealias InboundIn = ByteBuffer
-        typealias OutboundOut = ByteBuffer
-        let behaviour: Behaviour
+    let port: Int
+    private let accepted: AsyncStream<any Channel>
 
-        init(_ behaviour: Behaviour) { self.behaviour = behaviour }
+    var endpoint: SSHEndpoint { SSHEndpoint(host: "127.0.0.1", port: port, user: "nobody") }
 
-        func channelActive(context: ChannelHandlerContext) {
-            switch behaviour {
-            case .silent: break
-            case .dropsAtOnce: context.close(promise: nil)
-            case .repeats(let text): ScriptedServer.pour(ByteBuffer(string: text), into: context.channel)
-            case .says(let text):
-                let channel = context.channel
-                context.writeAndFlush(wrapOutboundOut(ByteBuffer(string: text)))
-                    .whenComplete { _ in channel.close(promise: nil) }
-            }
-        }
-    }
-
-    private static func pour(_ bytes: ByteBuffer, into channel: any Channel) {
-        channel.writeAndFlush(bytes).whenSuccess {
-            // Not at once: a write that is done at once would lead to the next one for ever.
-            channel.eventLoop.execute { Self.pour(bytes, into: channel) }
-        }
-    }
-
-    private let listener: any Channel
-    let accepted: AsyncStream<any Channel>
-    var endpoint: SSHEndpoint {
-        SSHEndpoint(host: "127.0.0.1", port: listener.localAddress?.port ?? 0, user: "nobody")
-    }
-
-    private init(listener: any Channel, accepted: AsyncStream<any Channel>) {
-        self.listener = listener
-        self.accepted = accepted
-    }
-
-    static func run<Value>(_ behaviour: Behaviour, _ body: (ScriptedServer) async throws -> Value) async throws -> Value
-    {
-        let (stream, continuation) = AsyncStream.makeStream(of: (any Channel).self)
+    static func run(_ script: Script, socket: String? = nil, _ body: (Self) async throws -> Void) async throws {
+        let (accepted, accepting) = AsyncStream.makeStream(of: (any Channel).self)
+        let address =
+            try socket.map(SocketAddress.init(unixDomainSocketPath:)) ?? .init(ipAddress: "127.0.0.1", port: 0)
         let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .childChannelOption(.allowRemoteHalfClosure, value: true)
             .childChannelInitializer { channel in
-                continuation.yield(channel)
-                return channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(Script(behaviour))
-                }
+                accepting.yield(channel)
+                return channel.pipeline.addHandler(Player(script))
             }
-            .bind(host: "127.0.0.1", port: 0).get()
-        let server = ScriptedServer(listener: listener, accepted: stream)
-        do {
-            let value = try await body(server)
-            try await listener.close()
-            return value
-        } catch {
-            try await listener.close()
-            throw error
-        }
+            .bind(to: address).get()
+        let server = ScriptedServer(port: listener.localAddress?.port ?? 0, accepted: accepted)
+        let outcome = await Result { try await body(server) }
+        try await listener.close()
+        accepting.finish()
+        for await channel in accepted { try? await channel.close() }
+        try outcome.get()
     }
 
-    /// Waits for the next connection.
-    func nextConnection() async -> (any Channel)? {
-        var connections = accepted.makeAsyncIterator()
-        return await connections.next()
+    func nextConnection() async -> (any Channel)? { await accepted.first { _ in true } }
+}
+
+private final class Player: ChannelInboundHandler, Sendable {
+    typealias InboundIn = ByteBuffer
+    private let script: ScriptedServer.Script
+
+    init(_ script: ScriptedServer.Script) { self.script = script }
+
+    func channelActive(context: ChannelHandlerContext) { script.onConnect(context.channel) }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        script.onBytes(context.channel, unwrapInboundIn(data))
+    }
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if case ChannelEvent.inputClosed = event { script.onEnd(context.channel) }
     }
 }
 
-/// A clock whose sleeps return at once and are written down.
-final class RecordingClock: Clock {
-    struct Instant: InstantProtocol {
-        var offset: Duration
-        func advanced(by duration: Duration) -> Instant { Instant(offset: offset + duration) }
-        func duration(to other: Instant) -> Duration { other.offset - offset }
-        static func < (left: Instant, right: Instant) -> Bool { left.offset < right.offset }
+extension Channel {
+    fileprivate func sayAndClose(_ text: String) {
+        writeAndFlush(ByteBuffer(string: text)).whenComplete { _ in self.close(promise: nil) }
     }
 
-    private let state = Mutex<(now: Instant, pauses: [Duration])>((Instant(offset: .zero), []))
+    fileprivate func pour(_ bytes: ByteBuffer) {
+        // Not at once: a write that is done at once would lead to the next one for ever.
+        writeAndFlush(bytes).whenSuccess { self.eventLoop.execute { self.pour(bytes) } }
+    }
+}
 
-    var now: Instant { state.withLock { $0.now } }
-    var minimumResolution: Duration { .nanoseconds(1) }
-    var pauses: [Duration] { state.withLock { $0.pauses } }
+/// Passes the bytes of one connection after another on to a port, until told to swallow them or to reset.
+final class StallingProxy: Sendable {
+    enum Mishap {
+        case stall
+        /// As a host does that lost its power and is back.
+        case reset
+    }
 
-    func sleep(until deadline: Instant, tolerance: Duration?) async throws {
-        try Task.checkCancellation()
-        state.withLock { state in
-            state.pauses.append(state.now.duration(to: deadline))
-            state.now = deadline
+    private let state = Mutex<(passed: Int, plan: (mishap: Mishap, at: Int)?)>((0, nil))
+    private let ends = Mutex<(client: any Channel, server: EventLoopFuture<any Channel>)?>(nil)
+
+    /// How many bytes have passed, both ways together.
+    var passed: Int { state.withLock { $0.passed } }
+
+    /// - Parameter body: is given the proxy's own port.
+    static func run(to port: Int, _ body: (StallingProxy, Int) async throws -> Void) async throws {
+        let proxy = StallingProxy()
+        let script = ScriptedServer.Script(
+            onConnect: { proxy.join($0, to: port) },
+            onBytes: { _, bytes in proxy.ends.withLock { $0?.server }?.whenSuccess { proxy.pass(bytes, to: $0) } }
+        )
+        try await ScriptedServer.run(script) { try await body(proxy, $0.port) }
+    }
+
+    /// - Parameter bytes: so many pass before.
+    func suffer(_ mishap: Mishap, after bytes: Int = 0) {
+        state.withLock { $0.plan = (mishap, $0.passed + bytes) }
+        if mishap == .reset, bytes == 0 { reset() }
+    }
+
+    private func join(_ client: any Channel, to port: Int) {
+        let back = ScriptedServer.Script(onBytes: { self.pass($1, to: client) })
+        let server = ClientBootstrap(group: client.eventLoop)
+            .channelInitializer { $0.pipeline.addHandler(Player(back)) }
+            .connect(host: "127.0.0.1", port: port)
+        ends.withLock { $0 = (client, server) }
+        server.whenSuccess { server in client.closeFuture.whenComplete { _ in server.close(promise: nil) } }
+    }
+
+    private func pass(_ bytes: ByteBuffer, to channel: any Channel) {
+        let due: Mishap? = state.withLock { state in
+            state.passed += bytes.readableBytes
+            guard let plan = state.plan, state.passed >= plan.at else { return nil }
+            return plan.mishap
         }
+        if due == nil { channel.writeAndFlush(bytes, promise: nil) }
+        if due == .reset { reset() }
+    }
+
+    private func reset() {
+        guard let client = ends.withLock({ $0?.client }), let options = client as? any SocketOptionProvider else {
+            return
+        }
+        options.setSoLinger(linger(l_onoff: 1, l_linger: 0)).whenComplete { _ in client.close(promise: nil) }
     }
 }

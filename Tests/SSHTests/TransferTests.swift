@@ -1,8 +1,6 @@
+// Files to a server.
 import Foundation
-// Files to and from a server.
 import LibCrypto
-import NIOCore
-import NIOPosix
 import Synchronization
 import TestSupport
 import Testing
@@ -10,302 +8,202 @@ import Testing
 @testable import SSH
 
 @Suite struct TransferTests {
-    /// Blocks of random bytes that differ in a number at their beginning, so that no two parts of a file are alike.
-    static func content(_ count: Int, seed: UInt64 = 1) -> Data {
-        var generator = SplitMix(seed: seed)
-        var block = (0..<1_024).map { _ in generator.next() }
-        var data = Data(capacity: count + 8_192)
-        while data.count < count {
-            block[0] &+= 1
-            block.withUnsafeBytes { data.append(contentsOf: $0) }
+    private func mode(_ path: String) throws -> Int? {
+        try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int
+    }
+
+    private func partial(of file: SSHLocalFile) -> String { ".remote.\(file.sha256.prefix(12)).part" }
+
+    @Test func `a file of any size arrives whole`() async throws {
+        try await SSHServer.connected { server, connection in
+            for size in [0, 1, 32_768, 262_144, 262_145, 9_000_001] {
+                let data = Data.sample(size)
+                let file = try await server.file(data)
+                #expect(file.size == UInt64(size) && file.sha256 == SHA256.digest(of: data).hexadecimal, "\(size)")
+                let target = server.path("\(size)/folders/remote")
+                #expect(try await connection.upload(file, to: target, permissions: 0o751) == .uploaded(resumedAt: 0))
+                #expect(server.content("\(size)/folders/remote") == data)
+                #expect(try mode(target) == 0o751)
+                #expect(try server.files(in: "\(size)/folders") == ["remote"])
+            }
         }
-        return data.prefix(count)
     }
 
-    static func file(_ data: Data, in server: SSHServer, _ name: String = "local") async throws -> SSHLocalFile {
-        let path = server.folder.appending(path: name)
-        try data.write(to: path)
-        return try await SSHLocalFile.open(path.path)
-    }
-
-    private func withServer(
-        _ options: SSHServer.Options = .init(),
-        _ body: (SSHServer, SSHConnection) async throws -> Void
+    @Test(arguments: [
+        ("prints text at login", "", "echo Welcome; printf 'no end'; echo care >&2"),
+        ("has no sha256sum", "", #"printf 'exit 127' >~/sha256sum; chmod 755 ~/sha256sum; PATH=~:$PATH"#),
+        ("has bash as sh", "", "ln -sf /bin/bash ~/sh; PATH=~:$PATH"),
+        ("allows one session", "MaxSessions 1", ""), ("lets everybody write by default", "", "umask 0"),
+    ])
+    func `another content is replaced, and the same one only gets its permissions, on a server that`(
+        _: String,
+        setting: String,
+        login: String
     ) async throws {
-        try await SSHServer.run(options) { server in
-            let connection = try await server.connect()
-            do { try await body(server, connection) } catch {
-                await connection.close()
-                throw error
+        try await SSHServer.connected([setting, "ForceCommand . ~/login; $SSH_ORIGINAL_COMMAND"]) {
+            server,
+            connection in
+            try server.write(login, to: "login")
+            let target = server.path("new/remote")
+            for seed in [2, 3] {
+                let file = try await server.file(.sample(700_000, seed: seed))
+                #expect(try await connection.upload(file, to: target, permissions: 0o600) == .uploaded(resumedAt: 0))
+                #expect(server.content("new/remote") == server.content("local"))
+                #expect(try await connection.upload(file, to: target, permissions: 0o755) == .alreadyThere)
+                #expect(try [mode(target), mode(server.path("new"))] == [0o755, 0o755])
             }
-            await connection.close()
         }
     }
 
-    private func left(in folder: URL) throws -> [String] {
-        try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted()
-    }
-
-    // MARK: Uploads
-
-    @Test(arguments: [0, 1, 32_768, 228_871, 1_048_576, 9_000_001])
-    func `a file of any size arrives whole`(size: Int) async throws {
-        try await withServer { server, connection in
-            let data = Self.content(size)
-            let file = try await Self.file(data, in: server)
-            #expect(file.size == UInt64(size))
-            #expect(file.sha256 == SHA256.digest(of: data).hexadecimal)
-            let target = server.folder.appending(path: "new/folders/remote")
-            let outcome = try await connection.upload(file, to: target.path, permissions: 0o751)
-            #expect(outcome == .uploaded(resumedAt: 0))
-            #expect(try Data(contentsOf: target) == data)
-            let mode = try FileManager.default.attributesOfItem(atPath: target.path)[.posixPermissions] as? Int
-            #expect(mode == 0o751)
-            #expect(try left(in: target.deletingLastPathComponent()) == ["remote"])
-        }
-    }
-
-    @Test func `what is there already is not sent again, but gets its permissions`() async throws {
-        try await withServer { server, connection in
-            let file = try await Self.file(Self.content(100_000), in: server)
-            let target = server.path("remote")
-            _ = try await connection.upload(file, to: target, permissions: 0o600)
-            #expect(try await connection.upload(file, to: target, permissions: 0o755) == .alreadyThere)
-            #expect(try FileManager.default.attributesOfItem(atPath: target)[.posixPermissions] as? Int == 0o755)
-        }
-    }
-
-    @Test func `another content of the same length takes the place of the old one`() async throws {
-        try await withServer { server, connection in
-            let target = server.folder.appending(path: "remote")
-            try Self.content(50_000, seed: 2).write(to: target)
-            let data = Self.content(50_000, seed: 3)
-            let outcome = try await connection.upload(try await Self.file(data, in: server), to: target.path)
-            #expect(outcome == .uploaded(resumedAt: 0))
-            #expect(try Data(contentsOf: target) == data)
-        }
-    }
-
-    private func partial(of file: SSHLocalFile, _ name: String, in server: SSHServer) -> URL {
-        server.folder.appending(path: ".\(name).\(file.sha256.prefix(12)).part")
-    }
-
-    @Test func `a half-finished upload is gone on with`() async throws {
-        try await withServer { server, connection in
-            let data = Self.content(3_000_000)
-            let file = try await Self.file(data, in: server)
-            try data.prefix(1_234_567).write(to: partial(of: file, "remote", in: server))
+    @Test(arguments: [(1_234_567, 1, 1_234_567), (500_000, 9, 0), (3_000_000, 9, 0), (4_000_000, 9, 0)])
+    func `a beginning is gone on with if it is this file's`(left: Int, seed: Int, resumed: UInt64) async throws {
+        try await SSHServer.connected { server, connection in
+            let file = try await server.file(.sample(3_000_000))
+            _ = try await server.file(.sample(left, seed: seed), partial(of: file))
             let seen = Mutex<[SSHTransferProgress]>([])
-            let target = server.folder.appending(path: "remote")
-            let outcome = try await connection.upload(
-                file,
-                to: target.path,
-                options: .init(onProgress: { step in seen.withLock { $0.append(step) } })
-            )
-            #expect(outcome == .uploaded(resumedAt: 1_234_567))
-            #expect(try Data(contentsOf: target) == data)
+            let options = SSHTransferOptions(onProgress: { step in seen.withLock { $0.append(step) } })
+            let outcome = try await connection.upload(file, to: server.path("remote"), options: options)
+            #expect(outcome == .uploaded(resumedAt: resumed))
+            #expect(server.content("remote") == server.content("local"))
             let steps = seen.withLock { $0 }
-            #expect(steps.first?.done == 1_234_567)
+            #expect(steps.first?.done == (left > 3_000_000 ? 0 : UInt64(left)))
             #expect(steps.last == SSHTransferProgress(done: 3_000_000, total: 3_000_000))
-            #expect(steps.map(\.done) == steps.map(\.done).sorted())
         }
     }
 
-    @Test(arguments: [500_000, 3_000_000, 4_000_000])
-    func `a beginning that is not this file's is thrown away`(count: Int) async throws {
-        try await withServer { server, connection in
-            let data = Self.content(3_000_000)
-            let file = try await Self.file(data, in: server)
-            try Self.content(count, seed: 9).write(to: partial(of: file, "remote", in: server))
-            let target = server.folder.appending(path: "remote")
-            #expect(try await connection.upload(file, to: target.path) == .uploaded(resumedAt: 0))
-            #expect(try Data(contentsOf: target) == data)
+    @Test func `a slow upload tells what has arrived, and is not given up while that grows`() async throws {
+        try await SSHServer.connected { server, connection in
+            let seen = Mutex<[UInt64]>([])
+            var options = SSHTransferOptions.pausing {
+                let before = seen.withLock { $0.count }
+                try await wait { seen.withLock { $0.count } > before }
+            }
+            // The server tells once a second, so the whole takes longer than this.
+            options.stallLimit = .milliseconds(2_900)
+            options.onProgress = { step in seen.withLock { $0.append(step.done) } }
+            _ = try await connection.upload(server.file(.sample(400_000)), to: server.path("remote"), options: options)
+            let steps = seen.withLock { $0 }
+            #expect(steps.count >= 5 && steps == steps.sorted())
         }
     }
 
-    @Test(arguments: ["it's", "two  spaces", "new\nline", "$(touch never)", "ü-日本", "-n", "*", "back\\slash"])
-    func `a path reaches the server byte for byte`(name: String) async throws {
-        try await withServer { server, connection in
-            let data = Self.content(1_000)
-            let target = server.path("odd") + "/" + name
-            _ = try await connection.upload(try await Self.file(data, in: server), to: target)
-            #expect(FileManager.default.contents(atPath: target) == data)
-            #expect(try left(in: server.folder.appending(path: "odd")) == [name])
+    @Test func `a path reaches the server byte for byte, and one without a slash lies in the login folder`()
+        async throws
+    {
+        try await SSHServer.connected(["ForceCommand mkdir -p ~/odd; cd ~/odd; $SSH_ORIGINAL_COMMAND"]) {
+            server,
+            connection in
+            let file = try await server.file(.sample(1_000))
+            let names = ["it's", "two  spaces", "new\nline", "$(touch never)", "ü-日本", "-n", "*", "back\\slash"]
+            for name in names {
+                _ = try await connection.upload(file, to: name)
+                #expect(server.content("odd/\(name)") == server.content("local"), "\(name)")
+            }
+            #expect(try server.files(in: "odd").sorted() == names.sorted())
         }
     }
 
-    @Test func `a path without a slash lies in the login folder`() async throws {
-        // The login folder of an SFTP session is the one of passwd(5), whatever HOME says.
-        try await withServer { server, connection in
-            let name = ".evenkeel-test-\(server.port)"
-            let file = try await Self.file(Self.content(10), in: server)
-            _ = try await connection.upload(file, to: name)
-            let home = FileManager.default.homeDirectoryForCurrentUser.appending(path: name)
-            #expect(try Data(contentsOf: home) == Self.content(10))
-            try FileManager.default.removeItem(at: home)
-        }
-    }
-
-    @Test func `a server without sha256sum is read back`() async throws {
-        let options = SSHServer.Options(configuration: ["SetEnv PATH=/nowhere"])
-        try await withServer(options) { server, connection in
-            let data = Self.content(700_000)
-            let target = server.folder.appending(path: "remote")
-            _ = try await connection.upload(try await Self.file(data, in: server), to: target.path)
-            #expect(try Data(contentsOf: target) == data)
-        }
-    }
-
-    @Test func `a server without SFTP is named`() async throws {
-        try await SSHServer.run(.init(sftp: nil)) { server in
-            let connection = try await server.connect()
-            let file = try await Self.file(Self.content(10), in: server)
-            let error = await #expect(throws: SSHError.self) { try await connection.upload(file, to: "/tmp/never") }
-            #expect(error == .subsystemRefused(server.endpoint, name: "sftp"))
-            #expect(try await connection.execute("echo on").standardOutput.text == "on\n")
-            await connection.close()
-        }
-    }
-
-    @Test func `a folder in the way is no target`() async throws {
-        try await withServer { server, connection in
-            let file = try await Self.file(Self.content(10), in: server)
-            let folder = server.folder.path
-            await #expect(throws: SSHError.transferFailed(server.endpoint, path: folder, .notAFile)) {
-                try await connection.upload(file, to: folder)
+    @Test func `what is wrong with a target or with the file here is named, and nothing is left`() async throws {
+        try await SSHServer.connected { server, connection in
+            let file = try await server.file(.sample(10_000))
+            func expect(_ problem: SSHTransferProblem, at target: String) async {
+                await #expect(throws: SSHError.transferFailed(server.endpoint, path: target, problem)) {
+                    try await connection.upload(file, to: target)
+                }
+            }
+            await expect(.notAFile, at: server.folder.path)
+            await expect(.noSuchFile, at: server.path("local/below/file"))
+            await expect(.server("File name too long"), at: server.path(String(repeating: "x", count: 300)))
+            let changed = try await server.file(.sample(10_000, seed: 5))
+            await expect(.digestMismatch(expected: file.sha256, found: changed.sha256), at: server.path("new/remote"))
+            #expect(try server.files(in: "new").isEmpty)
+            try server.write("short", to: "local")
+            await #expect(throws: SSHError.fileUnreadable(path: file.path, reason: "it has become shorter")) {
+                try await connection.upload(file, to: server.path("remote"))
             }
         }
     }
 
-    @Test func `a local file that is missing or a folder is named`() async throws {
-        let missing = await #expect(throws: SSHError.self) { try await SSHLocalFile.open("/no/such/file") }
-        #expect(missing == .fileUnreadable(path: "/no/such/file", reason: "No such file or directory"))
-        let folder = await #expect(throws: SSHError.self) { try await SSHLocalFile.open("/tmp") }
-        #expect(folder == .fileUnreadable(path: "/tmp", reason: "Is a directory"))
+    @Test func `what the server has not taken of a file is never run as commands`() async throws {
+        try await SSHServer.connected(["ForceCommand PATH=~:$PATH; $SSH_ORIGINAL_COMMAND"]) { server, connection in
+            try await runProgram("chmod", "700", server.write("#!/bin/sh\nread -r line\n", to: "head"))
+            let file = try await server.file(Data("first\ntouch ~/ran\n".utf8))
+            await expectFailure("the server says") { try await connection.upload(file, to: server.path("remote")) }
+            #expect(server.content("ran") == nil && server.content("remote") == nil)
+        }
     }
 
-    @Test func `a file that changes while it is sent is refused`() async throws {
-        try await withServer { server, connection in
-            let file = try await Self.file(Self.content(10_000), in: server)
-            try Self.content(10_000, seed: 5).write(to: URL(filePath: file.path))
-            let target = server.path("remote")
-            let error = await #expect(throws: SSHError.self) { try await connection.upload(file, to: target) }
-            guard case .transferFailed(_, target, .digestMismatch(file.sha256, _)) = error else {
-                Issue.record("unexpected: \(String(describing: error))")
-                return
-            }
-            #expect(!FileManager.default.fileExists(atPath: target))
-        }
+    @Test(arguments: [("/no/such/file", "No such file or directory"), ("/tmp", "Is a directory")])
+    func `a local file that is missing or a folder is named`(path: String, reason: String) async {
+        await #expect(throws: SSHError.fileUnreadable(path: path, reason: reason)) { try await SSHLocalFile.open(path) }
     }
 
     @Test func `a rate is kept to`() async throws {
-        try await withServer { server, connection in
-            let clock = RecordingClock()
-            let file = try await Self.file(Self.content(1_000_000), in: server)
-            let target = server.path("remote")
-            _ = try await connection.upload(file, to: target, options: .init(bytesPerSecond: 100_000, clock: clock))
-            let waited = clock.pauses.reduce(.zero, +)
-            #expect(waited > .seconds(7) && waited < .seconds(10))
+        try await SSHServer.connected { server, connection in
+            let (clock, file) = (RecordingClock(), try await server.file(.sample(1_000_000)))
+            let options = SSHTransferOptions(bytesPerSecond: 100_000, clock: clock)
+            _ = try await connection.upload(file, to: server.path("remote"), options: options)
+            #expect(clock.pauses == Array(repeating: .seconds(1), count: 9))
         }
     }
 
     @Test func `many files go up over one connection at once, into a folder that none of them finds`() async throws {
-        try await withServer { server, connection in
-            let files = try await (0..<6).asyncMap { number in
-                try await Self.file(Self.content(2_000_000, seed: UInt64(number)), in: server, "local\(number)")
+        try await SSHServer.connected { server, connection in
+            let files = try await atOnce(6) { try await server.file(.sample(2_000_000, seed: $0), "local\($0)") }
+            try await atOnce(6) { try await connection.upload(files[$0], to: server.path("new/folder/\($0)")) }
+            for number in 0..<6 { #expect(server.content("new/folder/\(number)") == server.content("local\(number)")) }
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `an upload that is cancelled or loses its connection places nothing, and the next one goes on from there`(
+        isCancelled: Bool
+    ) async throws {
+        try await SSHServer.connected { server, first in
+            let (file, target) = (try await server.file(.sample(1_000_000)), server.path("remote"))
+            let options = SSHTransferOptions.pausing { try await Task.sleep(for: .seconds(60)) }
+            let uploading = Task { try await first.upload(file, to: target, options: options) }
+            try await wait { server.content(partial(of: file))?.count ?? 0 >= 90_000 }
+            #expect(try mode(server.path(partial(of: file))) == 0o600)
+            if isCancelled {
+                uploading.cancel()
+                await #expect(throws: CancellationError.self) { try await uploading.value }
+            } else {
+                await first.close()
+                await #expect(throws: SSHError.connectionClosed(server.endpoint)) { try await uploading.value }
             }
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                for (number, file) in files.enumerated() {
-                    let target = server.path("new/folder/remote\(number)")
-                    group.addTask { _ = try await connection.upload(file, to: target) }
+            try await wait { server.content(partial(of: file))?.count == 100_000 }
+            #expect(server.content("remote") == nil)
+            let second = isCancelled ? first : try await server.connect()
+            #expect(try await second.upload(file, to: target) == .uploaded(resumedAt: 100_000))
+            #expect(server.content("remote") == server.content("local"))
+        }
+    }
+
+    @Test(.enabled(if: getuid() == 0))
+    func `a disk without room is told, before anything is sent or half-way, and what was sent is removed`() async throws
+    {
+        try await SSHServer.connected { server, connection in
+            try await server.withDisk("size=1m") {
+                let target = server.path("disk/file")
+                let refusal = SSHTransferProblem.noSpace(needed: 1_048_577, free: 1_048_576)
+                await #expect(throws: SSHError.transferFailed(server.endpoint, path: target, refusal)) {
+                    try await connection.upload(server.file(.sample(1_048_577)), to: target)
                 }
-                try await group.waitForAll()
-            }
-            for (number, file) in files.enumerated() {
-                let sent = try await SSHLocalFile.open(server.path("new/folder/remote\(number)"))
-                #expect(sent.sha256 == file.sha256)
+                #expect(try server.files(in: "disk").isEmpty)
+                let lines = String(repeating: "touch ~/ran\n", count: 80_000)
+                let file = try await server.file(Data(lines.utf8))
+                let hog = SSHTransferOptions.pausing {
+                    if server.content("disk/hog") == nil { _ = try await server.file(.sample(600_000), "disk/hog") }
+                }
+                await expectFailure("\(target): no space left") {
+                    try await connection.upload(file, to: target, options: hog)
+                }
+                #expect(try server.files(in: "disk") == ["hog"])
+                try FileManager.default.removeItem(atPath: server.path("disk/hog"))
+                _ = try await connection.upload(file, to: target)
+                #expect(server.content("ran") == nil, "the rest of a file is no script")
             }
         }
-    }
-
-    @Test func `a cancelled upload ends at once and leaves the connection usable`() async throws {
-        try await withServer { server, connection in
-            let file = try await Self.file(Self.content(20_000_000), in: server)
-            let target = server.path("remote")
-            let (started, starts) = AsyncStream.makeStream(of: Void.self)
-            let uploading = Task {
-                try await connection.upload(file, to: target, options: .init(onProgress: { _ in starts.yield() }))
-            }
-            for await _ in started { break }
-            uploading.cancel()
-            await #expect(throws: CancellationError.self) { try await uploading.value }
-            #expect(!FileManager.default.fileExists(atPath: target))
-            #expect(try await connection.execute("echo on").standardOutput.text == "on\n")
-        }
-    }
-
-    @Test func `a connection that breaks in an upload is said, and the next one goes on from there`() async throws {
-        try await SSHServer.run { server in
-            let data = Self.content(40_000_000)
-            let file = try await Self.file(data, in: server)
-            let target = server.folder.appending(path: "remote")
-            let first = try await server.connect()
-            let (progress, steps) = AsyncStream.makeStream(of: SSHTransferProgress.self)
-            let options = SSHTransferOptions(onProgress: { steps.yield($0) })
-            let uploading = Task { try await first.upload(file, to: target.path, options: options) }
-            for await step in progress where step.done > 5_000_000 { break }
-            await first.close()
-            await #expect(throws: SSHError.connectionClosed(server.endpoint)) { try await uploading.value }
-            #expect(!FileManager.default.fileExists(atPath: target.path))
-            let second = try await server.connect()
-            let outcome = try await second.upload(file, to: target.path)
-            guard case .uploaded(let resumedAt) = outcome else {
-                Issue.record("unexpected: \(outcome)")
-                return
-            }
-            #expect(resumedAt >= 5_000_000)
-            #expect(try Data(contentsOf: target) == data)
-            await second.close()
-        }
-    }
-
-    // MARK: Downloads
-
-    @Test(arguments: [0, 10, 5_000_001])
-    func `a file comes down whole`(size: Int) async throws {
-        try await withServer { server, connection in
-            let data = Self.content(size)
-            let source = server.folder.appending(path: "source")
-            try data.write(to: source)
-            let local = server.folder.appending(path: "copy")
-            let file = try await connection.download(source.path, to: local.path)
-            #expect(file.size == UInt64(size))
-            #expect(try Data(contentsOf: local) == data)
-            #expect(!FileManager.default.fileExists(atPath: local.path + ".part"))
-        }
-    }
-
-    @Test func `a download of nothing leaves nothing`() async throws {
-        try await withServer { server, connection in
-            let local = server.path("copy")
-            await #expect(throws: SSHError.transferFailed(server.endpoint, path: "/no/such", .noSuchFile)) {
-                try await connection.download("/no/such", to: local)
-            }
-            #expect(!FileManager.default.fileExists(atPath: local + ".part"))
-            let error = await #expect(throws: SSHError.self) {
-                try await connection.download("/etc/passwd", to: "/no/such/folder/file")
-            }
-            #expect(
-                error == .fileUnwritable(path: "/no/such/folder/file.part", reason: "No such file or directory")
-            )
-        }
-    }
-}
-
-extension Sequence {
-    func asyncMap<Value>(_ transform: (Element) async throws -> Value) async rethrows -> [Value] {
-        var values: [Value] = []
-        for element in self { values.append(try await transform(element)) }
-        return values
     }
 }

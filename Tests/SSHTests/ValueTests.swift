@@ -15,7 +15,7 @@ import Testing
     }
 
     @Test func `an encrypted OpenSSH key shows its public half, too`() throws {
-        let path = try testData("ed25519_encrypted")
+        let path = testData("ed25519_encrypted")
         #expect(throws: SSHError.keyNeedsPassphrase(path: path)) { try SSHPrivateKey(path: path, passphrase: nil) }
         #expect(throws: SSHError.wrongPassphrase(path: path)) { try SSHPrivateKey(path: path, passphrase: "anything") }
         let outside = try SSHPrivateKey.outside(path)
@@ -88,10 +88,8 @@ import Testing
     }
 
     @Test func `text marks what was dropped`() {
-        let whole = SSHCapturedOutput(head: Array("a".utf8), tail: [], droppedBytes: 0)
-        #expect(whole.text == "a")
-        let cut = SSHCapturedOutput(head: Array("a".utf8), tail: Array("z".utf8), droppedBytes: 7)
-        #expect(cut.text == "a\n[7 bytes dropped]\nz")
+        #expect(SSHCapturedOutput(head: [97], tail: [], droppedBytes: 0).text == "a")
+        #expect(SSHCapturedOutput(head: [97], tail: [122], droppedBytes: 7).text == "a\n[7 bytes dropped]\nz")
     }
 
     // MARK: Error texts
@@ -99,53 +97,44 @@ import Testing
     static let endpoint = SSHEndpoint(host: "node-1", port: 2222, user: "ops")
     static let pin = KnownHosts.Pin(location: "known_hosts:7", type: "ssh-ed25519", fingerprint: "SHA256:old")
 
+    static let who = "ops@node-1:2222"
+    static let new = "SHA256:new"
+
     static let texts: [(SSHError, [String])] = [
-        (.connectionRefused(endpoint), ["ops@node-1:2222", "refused", "2222"]),
-        (.unreachable(endpoint, reason: "No route to host"), ["ops@node-1:2222", "No route to host"]),
-        (.notDialled(endpoint, reason: "ended: no route"), ["ops@node-1:2222", "ended: no route", "correct"]),
-        (.timedOut(endpoint, .connect, after: .seconds(3)), ["ops@node-1:2222", "TCP", "3.0 seconds"]),
-        (.timedOut(endpoint, .banner, after: .seconds(3)), ["banner"]),
-        (.noBanner(endpoint), ["ops@node-1:2222", "MaxStartups"]),
-        (.handshakeFailed(endpoint, reason: "no common cipher"), ["ops@node-1:2222", "no common cipher"]),
+        (.connectionRefused(endpoint), [who, "refused", "port 2222"]),
+        (.unreachable(endpoint, reason: "No route to host"), [who, "No route to host"]),
+        (.notDialled(endpoint, reason: "ended: no route"), [who, "ended: no route", "correct"]),
+        (.timedOut(endpoint, .connect, after: .seconds(3)), [who, "TCP", "3.0 seconds"]),
+        (.timedOut(endpoint, .banner, after: .seconds(3)), ["banner"]), (.noBanner(endpoint), [who, "MaxStartups"]),
+        (.handshakeFailed(endpoint, reason: "no common cipher"), [who, "no common cipher"]),
+        (unknown(listed: []), [who, new, "kh", "--accept-new-host-keys"]),
+        (unknown(listed: ["ssh-rsa"]), [new, "ssh-rsa"]),
         (
-            .hostKeyUnknown(endpoint, type: "t", fingerprint: "SHA256:new", listedTypes: [], source: "kh"),
-            ["ops@node-1:2222", "SHA256:new", "kh", "--accept-new-host-keys"]
+            .hostKeyMismatch(endpoint, type: "t", fingerprint: new, expected: [pin]),
+            [who, new, "SHA256:old", "hosts:7"]
         ),
-        (
-            .hostKeyUnknown(endpoint, type: "t", fingerprint: "SHA256:new", listedTypes: ["ssh-rsa"], source: "kh"),
-            ["SHA256:new", "ssh-rsa"]
-        ),
-        (
-            .hostKeyMismatch(endpoint, type: "t", fingerprint: "SHA256:new", expected: [pin]),
-            ["ops@node-1:2222", "SHA256:new", "SHA256:old", "known_hosts:7"]
-        ),
-        (.hostKeyRevoked(endpoint, pin), ["ops@node-1:2222", "revoked", "known_hosts:7"]),
-        (.hostCertificateUnsupported(endpoint, pin), ["ops@node-1:2222", "authority", "known_hosts:7"]),
-        (.hostKeyNotRecorded(endpoint, fingerprint: "SHA256:new", reason: "disk full"), ["SHA256:new", "disk full"]),
+        (.hostKeyRevoked(endpoint, pin), [who, "revoked", "known_hosts:7"]),
+        (.hostCertificateUnsupported(endpoint, pin), [who, "authority", "known_hosts:7"]),
+        (.hostKeyNotRecorded(endpoint, fingerprint: new, reason: "disk full"), [new, "disk full"]),
         (.keyUnreadable(path: "/k", reason: "Permission denied"), ["/k", "Permission denied"]),
         (.keyUnusable(path: "/k", reason: "empty"), ["/k", "empty"]),
-        (.keyNeedsPassphrase(path: "/k"), ["/k", "passphrase"]),
-        (.wrongPassphrase(path: "/k"), ["/k", "passphrase"]),
-        (
-            .authenticationRefused(
-                endpoint,
-                tried: ["publickey (/k)"],
-                offered: ["password"],
-                rsaSignatureTooOld: false
-            ),
-            ["ops@node-1:2222", "/k", "password", "authorized_keys"]
-        ),
-        (
-            .authenticationRefused(endpoint, tried: [], offered: [], rsaSignatureTooOld: true),
-            ["nothing", "ed25519", "ssh-add"]
-        ),
-        (.connectionLost(endpoint, reason: "reset"), ["ops@node-1:2222", "reset"]),
-        (.connectionClosed(endpoint), ["ops@node-1:2222", "closed"]),
-        (.channelRefused(endpoint, reason: "prohibited"), ["ops@node-1:2222", "prohibited", "MaxSessions"]),
-        (.commandRefused(endpoint), ["ops@node-1:2222", "ForceCommand"]),
-        (.commandTimedOut(endpoint, after: .seconds(9)), ["ops@node-1:2222", "9.0 seconds"]),
+        (.keyNeedsPassphrase(path: "/k"), ["/k", "passphrase"]), (.wrongPassphrase(path: "/k"), ["/k", "passphrase"]),
+        (refused(["publickey (/k)"], ["password"], isOld: false), [who, "/k", "password", "authorized_keys"]),
+        (refused([], [], isOld: true), ["nothing", "ed25519", "ssh-add"]),
+        (.connectionLost(endpoint, reason: "reset"), [who, "reset"]), (.connectionClosed(endpoint), [who, "closed"]),
+        (.channelRefused(endpoint, reason: "prohibited"), [who, "prohibited", "MaxSessions"]),
+        (.commandRefused(endpoint), [who, "ForceCommand"]), (.portUnusable(reason: "busy"), ["127.0.0.1", "busy"]),
+        (.commandTimedOut(endpoint, after: .seconds(9)), [who, "9.0 seconds"]),
         (.libraryUnavailable(reason: "code 7"), ["libssh2", "code 7"]),
     ]
+
+    static func unknown(listed: [String]) -> SSHError {
+        .hostKeyUnknown(endpoint, type: "t", fingerprint: new, listedTypes: listed, source: "kh")
+    }
+
+    static func refused(_ tried: [String], _ offered: [String], isOld: Bool) -> SSHError {
+        .authenticationRefused(endpoint, tried: tried, offered: offered, rsaSignatureTooOld: isOld)
+    }
 
     @Test(arguments: texts)
     func `an error says in one line where, what and what to do`(error: SSHError, parts: [String]) {
