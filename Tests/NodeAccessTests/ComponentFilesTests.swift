@@ -1,5 +1,4 @@
 import Foundation
-import SSH
 import TestSupport
 import Testing
 
@@ -23,15 +22,12 @@ struct ComponentFilesTests {
         for folder in ["/var/lib/kubelet", "/etc/kubernetes", "/etc/default", "/etc/sysconfig", "/etc/subuid"] {
             script = script.replacing(folder, with: root + folder)
         }
-        let shell = Process()
-        let output = Pipe()
-        shell.executableURL = URL(filePath: "/bin/sh")
-        shell.arguments = ["-c", script]
-        shell.standardOutput = output
-        try shell.run()
-        let data = output.fileHandleForReading.readDataToEndOfFile()
-        shell.waitUntilExit()
-        return ComponentFiles(String(decoding: data, as: UTF8.self).replacing(root, with: ""))
+        _ = try ChildProcess.run(
+            "/bin/sh",
+            ["-c", "exec >\(root)/answer\n\(script)"],
+            environment: ["PATH": "/usr/bin:/bin"]
+        )
+        return ComponentFiles(try String(contentsOfFile: root + "/answer", encoding: .utf8).replacing(root, with: ""))
     }
 
     @Test func `the files of kubeadm and of people tell the kubelet's arguments`() throws {
@@ -80,14 +76,5 @@ struct ComponentFilesTests {
         let text = found.files.map(\.text).joined()
         #expect(!text.contains("c2VjcmV0"))
         #expect(text.contains("SidecarContainers: false") && text.contains("apiVersion: v1"))
-    }
-
-    @Test func `a machine is asked over SSH`() async throws {
-        try await SSHServer.run { host in
-            let shell = host.shell(try host.options())
-            let files = try await shell.componentFiles(of: host.target)
-            await shell.close()
-            #expect(files.kubelet.contains { $0.file == nil })
-        }
     }
 }

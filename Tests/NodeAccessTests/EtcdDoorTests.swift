@@ -15,43 +15,37 @@ struct EtcdDoorTests {
     private static func member(in folder: String, _ authority: String, _ own: String, port: Int) -> String {
         """
         mkdir -p \(folder); cd \(folder)
-        openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=etcd -addext subjectAltName=IP:\(address) \\
+        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=etcd -addext subjectAltName=IP:\(address) \\
           -keyout \(own).key -out \(own).crt 2>/dev/null
         cp \(own).crt \(authority)
-        cat >/usr/local/bin/curl <<'STANDIN'
-        #!/bin/sh
-        for word do shift; set -- "$@" "$(printf %s "$word" | sed 's,//127.0.0.1:,//\(address):,')"; done
-        exec /usr/bin/curl "$@"
-        STANDIN
-        chmod 755 /usr/local/bin/curl
-        start() { setsid timeout 60 "$@" >/dev/null 2>&1 </dev/null & echo $! >>/run/started; }
         client=https://\(address):\(port) peer=http://\(address):2380
         start etcd --name cp-1 --data-dir /var/lib/etcd --initial-cluster cp-1=$peer --cert-file $PWD/\(own).crt \\
           --key-file $PWD/\(own).key --client-cert-auth --trusted-ca-file $PWD/\(authority) --listen-client-urls $client \\
           --advertise-client-urls $client --listen-peer-urls $peer --initial-advertise-peer-urls $peer
         for attempt in $(seq 1 300); do
-          curl --silent --cacert \(authority) --cert \(own).crt --key \(own).key --data '{"key":"AA=="}' \\
+          /usr/bin/curl --silent --cacert \(authority) --cert \(own).crt --key \(own).key --data '{"key":"AA=="}' \\
             "$client/v3/kv/range" | grep -q header && break
           sleep 0.1
         done
         """
     }
 
+    private static let start =
+        #"start() { setsid timeout 60 "$@" >/dev/null 2>&1 </dev/null & echo $! >>/run/started; }"#
+    private static let stop =
+        "for id in $(cat /run/started); do kill $id; while test -e /proc/$id/cwd; do sleep 0.05; done; done; rm /run/started"
+
     private static let k3s = "/var/lib/rancher/k3s/server/tls/etcd"
     private static let rke2 = "/var/lib/rancher/rke2/server/tls/etcd"
 
     /// Answers, but not in JSON, like the port for gRPC.
     private static let otherDoor =
-        "start openssl s_server -rev -accept \(address):2379 -cert client.crt -key client.key; sleep 0.5"
+        "cd \(k3s); start openssl s_server -rev -accept \(address):2379 -cert client.crt -key client.key; sleep 0.5"
 
-    private func ask(_ setUp: String) async throws -> EtcdAnswer? {
-        var answer: EtcdAnswer?
-        try await PracticeMachine.run { machine in
-            try await machine.command(setUp)
-            answer = try await EtcdDoor.ask(machine.host.target, over: machine.shell, timeout: .seconds(30))
-            try await machine.command("kill $(cat /run/started) 2>/dev/null || :")
-        }
-        return answer
+    private func ask(_ machine: PracticeMachine, after script: String) async throws -> EtcdAnswer {
+        try await machine.standIn(curl(replacing: "//127.0.0.1:", with: "//\(Self.address):"), for: "curl")
+        try await machine.command("\(Self.start)\n\(script)")
+        return try await EtcdDoor.ask(machine.node.target, over: machine.shell, timeout: .seconds(30))
     }
 
     @Test(arguments: [
@@ -59,30 +53,30 @@ struct EtcdDoorTests {
         ("k3s", "\(member(in: k3s, "server-ca.crt", "client", port: 2382))\n\(otherDoor)"),
         ("an old RKE2", member(in: rke2, "server-ca.crt", "client", port: 2379)),
     ])
-    func `etcd is asked at the port that answers in JSON`(distribution: String, setUp: String) async throws {
-        guard case .report(let report) = try await ask(setUp) else {
-            Issue.record("\(distribution): no report")
-            return
+    func `etcd is asked at the port that answers in JSON, another is the wrong door, and a closed one has no etcd`(
+        distribution: String,
+        setUp: String
+    ) async throws {
+        try await PracticeMachine.run("node-replace") { machine in
+            let running = try await ask(machine, after: setUp)
+            let closed = try await ask(machine, after: Self.stop)
+            guard case .report(let report) = running, case .none = closed else {
+                throw SSHServer.Failure(reason: "\(running), then \(closed)")
+            }
+            #expect(report.members.map(\.name) == ["cp-1"] && report.leader == report.id)
+            guard distribution == "k3s" else { return }
+            let wrong = try await ask(machine, after: Self.otherDoor)
+            try await machine.command(Self.stop)
+            guard case .failed(let why) = wrong else { throw SSHServer.Failure(reason: "\(wrong)") }
+            #expect(why.hasPrefix("port 2379 does not answer as etcd does"), "\(why)")
         }
-        #expect(report.members.map(\.name) == ["cp-1"])
-        #expect(report.leader == report.id)
     }
+}
 
-    @Test func `a port that answers otherwise is named as the wrong door, and one that is closed has no etcd`()
-        async throws
-    {
-        let setUp = Self.member(in: Self.k3s, "server-ca.crt", "client", port: 2382)
-        let closed =
-            "\(setUp)\nkill $(cat /run/started); while pgrep -f 'data-dir /var/lib/etcd ' >/dev/null; do sleep 0.1; done"
-        let answer = try await ask("\(closed)\n\(Self.otherDoor)")
-        guard case .failed(let why) = answer else {
-            Issue.record("\(String(describing: answer))")
-            return
-        }
-        #expect(why.hasPrefix("port 2379 does not answer as etcd does"), "\(why)")
-        guard case .some(.none) = try await ask(closed) else {
-            Issue.record("an etcd that does not run has answered")
-            return
-        }
-    }
+/// A `curl` that finds a member at its own address, which on the machine itself is 127.0.0.1.
+func curl(replacing usual: String, with own: String) -> String {
+    """
+    for word do shift; set -- "$@" "$(printf %s "$word" | sed 's,\(usual),\(own),')"; done
+    exec /usr/bin/curl "$@"
+    """
 }

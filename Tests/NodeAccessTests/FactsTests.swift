@@ -4,14 +4,13 @@ import Foundation
 import Ports
 import Rollout
 import SSH
-import TestSupport
 import Testing
 
 @testable import NodeAccess
 
 @Suite struct FactsTests {
-    private func facts(_ text: String, asked: Int64 = 10_000, answered: Int64 = 10_100) -> NodeFacts {
-        NodeFacts(text, asked: Instant(milliseconds: asked), answered: Instant(milliseconds: answered))
+    private func facts(_ text: String) -> NodeFacts {
+        NodeFacts(text, asked: Instant(milliseconds: 10_000), answered: Instant(milliseconds: 10_100))
     }
 
     @Test func `lines become facts, sorted`() {
@@ -48,72 +47,56 @@ import Testing
         #expect(facts(text) == facts(""))
     }
 
-    @Test(arguments: [
-        ("Reboot is required to fully utilize these updates.", true), ("Reboot should not be necessary.", false),
-    ])
-    func `a machine of Red Hat's kind says by its own command whether it wants a reboot`(
-        answer: String,
-        isWanted: Bool
-    ) async throws {
-        try await SSHServer.run { host in
-            try host.install("#!/bin/sh\ntest \"$1\" = -r && echo '\(answer)'", as: "needs-restarting")
-            let shell = host.shell(try host.options())
-            let facts = try await shell.facts(of: host.target)
-            await shell.close()
-            #expect(facts.rebootRequired == isWanted)
+    @Test func `a machine wants a reboot where Red Hat's command says so, or a kernel came since its boot`()
+        async throws
+    {
+        let redHat = #"test "$1" = -r && echo"#
+        try await TestNode.run { node in
+            for (program, script, isWanted) in [
+                ("stat", "echo '99999999999 /boot/vmlinuz-9.1-amd64'", true),
+                ("stat", "echo '1 /boot/vmlinuz-9.1-amd64'", false),
+                ("needs-restarting", "\(redHat) 'Reboot is required to fully utilize these updates.'", true),
+                ("needs-restarting", "\(redHat) 'Reboot should not be necessary.'", false),
+            ] {
+                try node.install(script, as: program)
+                #expect(try await node.shell().facts(of: node.target).rebootRequired == isWanted, "\(script)")
+            }
         }
     }
 
-    @Test(arguments: [("1", false), ("99999999999", true)])
-    func `a kernel that came since the last boot asks for a reboot`(installed: String, isWanted: Bool) async throws {
-        try await SSHServer.run { host in
-            try host.install("#!/bin/sh\necho '\(installed) /boot/vmlinuz-9.1-amd64'", as: "stat")
-            let shell = host.shell(try host.options())
-            let facts = try await shell.facts(of: host.target)
-            await shell.close()
-            #expect(facts.rebootRequired == isWanted)
-        }
-    }
-
-    @Test func `a real machine tells its facts`() async throws {
-        try await SSHServer.run { host in
-            let shell = host.shell(try host.options())
-            let facts = try await shell.facts(of: host.target)
-            await shell.close()
-            let kernel = try String(contentsOfFile: "/proc/sys/kernel/osrelease", encoding: .utf8)
-            #expect(facts.kernel + "\n" == kernel)
-            let boot = try String(contentsOfFile: "/proc/sys/kernel/random/boot_id", encoding: .utf8)
-            #expect(facts.bootID + "\n" == boot)
+    @Test func `a real machine tells its facts and the files of its components`() async throws {
+        try await TestNode.run { node in
+            let shell = node.shell()
+            let facts = try await shell.facts(of: node.target)
+            #expect(try facts.kernel + "\n" == String(contentsOfFile: "/proc/sys/kernel/osrelease", encoding: .utf8))
+            #expect(
+                try facts.bootID + "\n" == String(contentsOfFile: "/proc/sys/kernel/random/boot_id", encoding: .utf8)
+            )
             #expect(facts.disks.contains { $0.path == "/" && $0.totalBytes > $0.freeBytes })
             #expect(!facts.os.isEmpty && facts.uptimeSeconds > 0)
-            let isQuiet = try await host.hasNoSessions()
-            #expect(isQuiet)
+            #expect(try await shell.componentFiles(of: node.target).kubelet.contains { $0.file == nil })
+            await shell.close()
+            try await node.expectNoSessions()
         }
     }
 
     @Test func `a command runs once, and its connection is closed`() async throws {
-        try await SSHServer.run { host in
-            let shell = host.shell(try host.options())
+        try await TestNode.run { node in
+            let (shell, command) = (node.shell(), "cat; echo err >&2; exit 3")
             let result = try await shell.run(
-                "cat; echo err >&2; exit 3",
+                command,
                 standardInput: Array("in".utf8),
-                on: host.target,
+                on: node.target,
                 timeout: .seconds(10)
             )
-            #expect(result.exit == .status(3))
-            #expect(result.standardOutput.text == "in" && result.standardError.text == "err\n")
-            let file = host.path("runs")
+            #expect(
+                result.exit == .status(3) && result.standardOutput.text == "in" && result.standardError.text == "err\n"
+            )
+            try await node.expectNoSessions()
             await #expect(throws: SSHError.self) {
-                try await shell.run(
-                    "echo run >>'\(file)'; \(SSHServer.cutsItsConnection)",
-                    on: host.target,
-                    timeout: .seconds(10)
-                )
+                try await shell.run("echo run >>~/runs; \(cutConnection)", on: node.target, timeout: .seconds(10))
             }
-            #expect(try host.text("runs") == "run\n")
-            let isQuiet = try await host.hasNoSessions()
-            #expect(isQuiet)
-            await shell.close()
+            #expect(try node.text("runs") == "run\n")
         }
     }
 }

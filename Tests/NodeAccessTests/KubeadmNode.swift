@@ -1,5 +1,5 @@
 // The programs of a kubeadm node, as far as the ready playbooks use them.
-import Foundation
+import Playbooks
 
 /// Stand-ins that record their calls, and keep what the real ones keep.
 enum KubeadmNode {
@@ -19,7 +19,6 @@ enum KubeadmNode {
     static func kubeadm(_ version: String) -> String {
         let list = { (command: String) in (phases[command] ?? []).joined(separator: " ") }
         return """
-            #!/bin/sh
             if test "$1" = version; then echo "v\(version)"; exit 0; fi
             if test "$1 $2 $3 $4" = "config images list --config"; then
                 version=$(sed -n 's/^kubernetesVersion: //p' "$5") mirror=$(sed -n 's/^imageRepository: //p' "$5")
@@ -43,7 +42,6 @@ enum KubeadmNode {
 
     /// The cluster's settings name a registry for DNS before the one for everything else, as kubeadm sorts them.
     static let kubectl = """
-        #!/bin/sh
         case "$*" in
         *"get configmap"*)
             printf '%s\\n' "apiVersion: kubeadm.k8s.io/v1beta4" dns: "  imageRepository: mirror/dns" \\
@@ -53,9 +51,8 @@ enum KubeadmNode {
         """
 
     /// - Parameter lost: a flag that this version has no more.
-    static func kubelet(_ version: String, lost: String = "--none") -> String {
+    static func kubelet(_ version: String, lost: String) -> String {
         """
-        #!/bin/sh
         for word do
             case $word in \(lost)=*) echo "Error: failed to parse kubelet flag: unknown flag: \(lost)" >&2; exit 1 ;; esac
         done
@@ -65,29 +62,38 @@ enum KubeadmNode {
 
     static let flags = "/var/lib/kubelet/kubeadm-flags.env"
 
+    static let packages = "/var/lib/evenkeel/packages"
+
     /// Makes the machine a node of 1.35.4 with the packages of 1.36.2 beside it, and with the flags that kubeadm 1.34 wrote.
-    static func install(on machine: PracticeMachine, controlPlane: Bool) async throws {
-        for (version, folder) in [("1.35.4", "/old"), ("1.36.2", "/var/lib/evenkeel/packages")] {
-            let lost = version == "1.36.2" ? "--pod-infra-container-image" : "--none"
-            let programs = [
-                ("kubeadm", kubeadm(version)), ("kubelet", kubelet(version, lost: lost)), ("kubectl", kubectl),
-            ]
+    ///
+    /// - Parameter old: the folder for the packages of 1.35.4.
+    static func install(
+        on machine: PracticeMachine,
+        old: String = "/old",
+        kubeadm: (_ version: String) -> String = kubeadm,
+        kubectl: String = kubectl
+    ) async throws {
+        let isRPM = machine.playbook.name.hasSuffix("rpm")
+        for (version, folder, lost) in [("1.35.4", old, "--none"), ("1.36.2", packages, "--pod-infra-container-image")]
+        {
+            let programs = ["kubeadm": kubeadm(version), "kubelet": kubelet(version, lost: lost), "kubectl": kubectl]
             for (name, program) in programs {
-                try await machine.makePackage(name, "\(version)-1.1", in: folder, program: program)
+                if isRPM {
+                    try await machine.makeRPM(name, version, in: folder, program: program)
+                } else {
+                    try await machine.makePackage(name, "\(version)-1.1", in: folder, program: program)
+                }
             }
         }
         try await machine.command(
             """
-            dpkg --install /old/*.deb; mkdir -p /var/lib/kubelet
+            \(isRPM ? "dnf install --assumeyes --disablerepo='*'" : "dpkg --install") \(old)/*1.35.4*
+            mkdir -p /var/lib/kubelet /etc/kubernetes/manifests
             echo 'KUBELET_KUBEADM_ARGS="--node-ip=10.0.0.7 --pod-infra-container-image=registry.k8s.io/pause:3.10 --v=2"' \
               >\(flags)
+            test \(machine.environment.role) = worker ||
+              echo '    image: registry.k8s.io/kube-apiserver:v1.35.4' >/etc/kubernetes/manifests/kube-apiserver.yaml
             """
         )
-        if controlPlane {
-            try await machine.command(
-                "mkdir -p /etc/kubernetes/manifests; echo '    image: registry.k8s.io/kube-apiserver:v1.35.4' "
-                    + ">/etc/kubernetes/manifests/kube-apiserver.yaml"
-            )
-        }
     }
 }

@@ -13,7 +13,6 @@ struct NodePlaybookTests {
 
     /// Keeps what kubeadm keeps of a node, and what it read of its settings.
     private static let kubeadm = """
-        #!/bin/sh
         echo "kubeadm $*" >>/var/log/calls
         for word in "$@"; do test ! -e "/fail/kubeadm-$word" || { echo "kubeadm: told to fail" >&2; exit 1; }; done
         case "$1 $2" in
@@ -33,34 +32,23 @@ struct NodePlaybookTests {
         "CERTIFICATE_KEY": "f00d",
     ]
 
-    private func member(_ machine: PracticeMachine, controlPlane: Bool) async throws {
+    private func member(_ machine: PracticeMachine) async throws {
+        try await machine.standIn(Self.kubeadm, for: "kubeadm")
+        try await machine.standIn("", for: "kubelet")
+        try await machine.standIn("echo \"kubectl $*\" >>/var/log/calls; test ! -e /fail/readyz", for: "kubectl")
+        let manifests = machine.environment.role == .worker ? "" : "etcd.yaml kube-apiserver.yaml"
         try await machine.command(
-            """
-            cat >/usr/local/bin/kubeadm <<'STANDIN'
-            \(Self.kubeadm)
-            STANDIN
-            printf '#!/bin/sh\\n' >/usr/local/bin/kubelet
-            printf '#!/bin/sh\\necho "kubectl $*" >>/var/log/calls\\ntest ! -e /fail/readyz\\n' >/usr/local/bin/kubectl
-            chmod 755 /usr/local/bin/*
-            mkdir -p /etc/kubernetes/manifests; touch /etc/kubernetes/kubelet.conf
-            """
+            "mkdir -p /etc/kubernetes/manifests; cd /etc/kubernetes/manifests; touch ../kubelet.conf \(manifests)"
         )
-        if controlPlane {
-            try await machine.command(
-                "touch /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/manifests/kube-apiserver.yaml"
-            )
-        }
     }
 
     @Test(arguments: [PlaybookRole.worker, .controlPlane])
     func `node-replace: a node leaves and joins once, its etcd member first, and no secret is in an argument`(
         role: PlaybookRole
     ) async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("node-replace")
-            try await member(machine, controlPlane: role != .worker)
-            let reports = try await machine.perform(playbook, as: role, inputs: Self.inputs)
-            #expect(reports.allSatisfy { $0.outcome == .done }, "\(reports.lines)")
+        try await PracticeMachine.run("node-replace", as: role, inputs: Self.inputs) { machine in
+            try await member(machine)
+            #expect(try await machine.perform().notDone == [])
             let etcd = [
                 "kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /readyz",
                 "kubeadm reset phase remove-etcd-member",
@@ -78,7 +66,7 @@ struct NodePlaybookTests {
             #expect(settings.contains(#"apiServerEndpoint: "10.0.0.10:6443", token: "abcdef.0123456789abcdef""#))
             #expect(settings.contains("certificateKey") == (role != .worker))
             #expect(settings.hasSuffix("\njoined-run\n"))
-            let second = try await machine.perform(playbook, as: role, inputs: Self.inputs)
+            let second = try await machine.perform()
             // etcd is asked each time, where there is one.
             let again = second.dropFirst().filter { $0.outcome != .alreadyDone }
             #expect(again.map(\.name) == (role == .worker ? [] : ["etcd counts on this node"]), "\(second.lines)")
@@ -102,8 +90,8 @@ struct NodePlaybookTests {
     @Test(.thorough) func `node-replace: the new member of etcd is awaited until it has caught up and has a vote`()
         async throws
     {
-        try await PracticeMachine.run { machine in
-            try await member(machine, controlPlane: true)
+        try await PracticeMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
+            try await member(machine)
             let join = """
                 \(Self.etcd)
                 # etcd takes nobody in while its members have known each other for less than five seconds.
@@ -115,16 +103,10 @@ struct NodePlaybookTests {
                 mkdir -p /etc/kubernetes/manifests
                 echo "    - $two,cp-3=http://127.0.79.13:2380" >/etc/kubernetes/manifests/etcd.yaml
                 """
-            // On the machine itself its member is at 127.0.0.1.
-            let curl = """
-                #!/bin/sh
-                for word do shift; set -- "$@" "$(printf %s "$word" | sed 's,https://127.0.0.1:,http://127.0.79.13:,')"; done
-                exec /usr/bin/curl "$@"
-                """
+            try await machine.standIn(join, for: "join-etcd", in: "/var/lib")
+            try await machine.standIn(curl(replacing: "https://127.0.0.1:", with: "http://127.0.79.13:"), for: "curl")
             try await machine.command(
                 """
-                \(Self.write(join, to: "/var/lib/join-etcd"))
-                \(Self.write(curl, to: "/usr/local/bin/curl"))
                 \(Self.etcd)
                 for number in 1 2; do start $number "$two" --initial-cluster-state=new; done
                 for attempt in $(seq 1 300); do
@@ -134,13 +116,9 @@ struct NodePlaybookTests {
                 exit 1
                 """
             )
-            let reports = try await machine.perform(
-                try Playbook.ready("node-replace"),
-                as: .controlPlane,
-                inputs: Self.inputs
-            )
+            let reports = try await machine.perform()
             #expect(reports.last?.name == "etcd counts on this node")
-            #expect(reports.allSatisfy { $0.outcome == .done }, "\(reports.lines)")
+            #expect(reports.notDone == [])
             let members = try await machine.command(
                 "\(Self.etcd)\nask cluster/member/list '{}'; kill $(cat /var/lib/etcd-*.id)"
             )
@@ -152,19 +130,17 @@ struct NodePlaybookTests {
     func `node-replace: a join that fails half-way is reset and tried again, and leaves no secret behind`()
         async throws
     {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("node-replace")
-            try await member(machine, controlPlane: false)
+        try await PracticeMachine.run("node-replace", inputs: Self.inputs) { machine in
+            try await member(machine)
             try await machine.fail("half-way")
-            let reports = try await machine.perform(playbook, inputs: Self.inputs)
+            let reports = try await machine.perform()
             #expect(reports.last?.name == "join")
             #expect(reports.last?.attempts == 7)
             #expect(reports.last?.failure?.hasSuffix("undone") == true && reports.last?.isUndone == true)
             #expect(try await machine.command("ls -A /var/lib/evenkeel").isEmpty)
             try await machine.mend()
             _ = try await machine.calls()
-            let second = try await machine.perform(playbook, inputs: Self.inputs)
-            #expect(second.allSatisfy { $0.outcome != .failed }, "\(second.lines)")
+            #expect(try await machine.perform().trouble == nil)
             #expect(
                 try await machine.calls().filter { $0.hasPrefix("kubeadm") }.map { String($0.prefix(13)) }
                     == ["kubeadm reset", "kubeadm join "]
@@ -180,30 +156,21 @@ struct NodePlaybookTests {
         ]
     )
     func `node-replace: what fails stops there, with the node as it was`(fault: String, step: String) async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("node-replace")
-            try await member(machine, controlPlane: true)
+        try await PracticeMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
+            try await member(machine)
             try await machine.fail(fault)
-            let reports = try await machine.perform(playbook, as: .controlPlane, inputs: Self.inputs)
-            #expect(reports.last?.name == step)
-            #expect(reports.last?.outcome == .failed)
+            #expect(try await machine.perform().failedStep == step)
             #expect(try await machine.command("ls /etc/kubernetes/kubelet.conf") == "/etc/kubernetes/kubelet.conf\n")
             try await machine.mend()
-            let second = try await machine.perform(playbook, as: .controlPlane, inputs: Self.inputs)
-            #expect(second.allSatisfy { $0.outcome != .failed }, "\(second.lines)")
+            #expect(try await machine.perform().trouble == nil)
         }
     }
 
     @Test func `node-replace: a control-plane node without its key is refused before anything changes`() async throws {
-        try await PracticeMachine.run { machine in
-            try await member(machine, controlPlane: true)
-            var inputs = Self.inputs
-            inputs["CERTIFICATE_KEY"] = nil
-            let reports = try await machine.perform(
-                try Playbook.ready("node-replace"),
-                as: .controlPlane,
-                inputs: inputs
-            )
+        try await PracticeMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
+            try await member(machine)
+            machine.inputs["CERTIFICATE_KEY"] = nil
+            let reports = try await machine.perform()
             #expect(reports.count == 1)
             #expect(reports[0].output.contains("CERTIFICATE_KEY is needed"))
             #expect(try await machine.calls() == ["systemctl is-active --quiet containerd"])
@@ -212,46 +179,27 @@ struct NodePlaybookTests {
 
     // MARK: kubeadm, otherwise
 
-    private static func programs(_ version: String) -> [(name: String, text: String)] {
-        let kubeadm = """
-            #!/bin/sh
-            if test "$1" = version; then echo v\(version); exit 0; fi
-            echo "kubeadm $*" >>/var/log/calls
-            """
-        return [
-            ("kubeadm", kubeadm), ("kubelet", "#!/bin/sh\necho 'Kubernetes v\(version)'"), ("kubectl", "#!/bin/sh\n"),
-        ]
-    }
+    private static let bundle = ["BUNDLE": "bundle.tar.gz"]
 
     @Test(.thorough) func `kubeadm from .rpm files: no repository is asked, and a file that is missing stops it`()
         async throws
     {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("kubeadm-upgrade-rpm")
-            for (version, folder) in [("1.35.4", "/old"), ("1.36.2", "/var/lib/evenkeel/packages")] {
-                for (name, text) in Self.programs(version) {
-                    try await machine.makeRPM(name, version, in: folder, program: text)
-                }
-            }
+        try await PracticeMachine.run("kubeadm-upgrade-rpm", to: "v1.36.2") { machine in
+            try await KubeadmNode.install(on: machine)
             try await machine.command(
                 """
-                dnf install --assumeyes --disablerepo='*' /old/*.rpm
                 mkdir -p /etc/yum.repos.d
-                printf '[far]\\nname=far\\nbaseurl=http://127.0.0.1:9/\\nenabled=1\\n' >/etc/yum.repos.d/far.repo
+                printf '[far]\\nname=far\\nbaseurl=file:///nowhere\\nenabled=1\\n' >/etc/yum.repos.d/far.repo
                 mv /var/lib/evenkeel/packages/kubectl* /
                 """
             )
-            let short = try await machine.perform(playbook, to: "v1.36.2")
-            #expect(short.last?.name == "install kubelet and kubectl")
-            #expect(short.last?.outcome == .failed)
+            #expect(try await machine.perform().failedStep == "install kubelet and kubectl")
             #expect(try await machine.command("kubelet --version") == "Kubernetes v1.35.4\n")
             try await machine.command("mv /kubectl* /var/lib/evenkeel/packages/")
-            let reports = try await machine.perform(playbook, to: "v1.36.2")
-            #expect(reports.allSatisfy { $0.outcome != .failed }, "\(reports.lines)")
+            #expect(try await machine.perform().trouble == nil)
             let installed = "rpm --query --queryformat '%{VERSION} ' kubeadm kubelet kubectl; kubelet --version"
             #expect(try await machine.command(installed) == "1.36.2 1.36.2 1.36.2 Kubernetes v1.36.2\n")
-            let second = try await machine.perform(playbook, to: "v1.36.2")
-            #expect(second.map(\.outcome) == [.done, .alreadyDone, .done, .alreadyDone, .done])
+            #expect(try await machine.perform().map(\.outcome) == [.done, .alreadyDone, .done, .alreadyDone, .done])
         }
     }
 
@@ -259,23 +207,23 @@ struct NodePlaybookTests {
 
     /// A machine with a repository that has newer packages than it, and whose running kernel is the one it has.
     private func withRepository(_ body: (PracticeMachine) async throws -> Void) async throws {
-        try await PracticeMachine.run { machine in
+        try await PracticeMachine.run("os-patch-rpm") { machine in
             for (version, folder) in [("1", "/old"), ("2", "/source")] {
-                try await machine.makeRPM("evenkeel-one", version, in: folder, program: "#!/bin/sh\necho \(version)")
-                try await machine.makeRPM("kernel-uek-core", version, in: folder, program: "kernel", isKernel: true)
+                try await machine.makeRPM("evenkeel-one", version, in: folder, program: "echo \(version)")
+                try await machine.makeRPM("kernel-uek-core", version, in: folder)
             }
             // Oracle Linux has a second kernel with a higher version, which it never boots.
-            try await machine.makeRPM("kernel-core", "9", in: "/other", program: "kernel", isKernel: true)
+            try await machine.makeRPM("kernel-core", "9", in: "/other")
             try await machine.command(
                 """
                 dnf install --assumeyes --disablerepo='*' /old/*.rpm /other/*.rpm
                 createrepo_c --quiet /source
                 mkdir -p /etc/yum.repos.d
                 printf '[near]\\nname=near\\nbaseurl=file:///source\\nenabled=1\\ngpgcheck=0\\n' >/etc/yum.repos.d/near.repo
-                \(Self.write("#!/bin/sh\ncat /running", to: "/usr/local/bin/uname"))
                 echo 1-150500.1.1.noarch >/running
                 """
             )
+            try await machine.standIn("cat /running", for: "uname")
             try await body(machine)
         }
     }
@@ -284,22 +232,20 @@ struct NodePlaybookTests {
         async throws
     {
         try await withRepository { machine in
-            let playbook = try Playbook.ready("os-patch-rpm")
-            #expect(try await machine.needs(playbook).outcome == .done)
-            #expect(try await machine.prepare(playbook).lines == ["fetch updates: done"])
+            #expect(try await machine.needs().outcome == .done)
+            #expect(try await machine.prepare().lines == ["fetch updates: done"])
             #expect(try await machine.command("evenkeel-one") == "1\n")
-            #expect(try await machine.perform(playbook).lines == ["install updates: done", "reboot: done"])
+            #expect(try await machine.perform().lines == ["install updates: done", "reboot: done"])
             #expect(try await machine.command("evenkeel-one") == "2\n")
             #expect(try await machine.calls() == ["reboot", "systemctl is-active --quiet kubelet"])
-            #expect(try await machine.needs(playbook).outcome == .done, "the old kernel runs still")
+            #expect(try await machine.needs().outcome == .done, "the old kernel runs still")
             try await machine.command("echo 2-150500.1.1.noarch >/running")
-            #expect(try await machine.needs(playbook).outcome == .alreadyDone)
-            let second = try await machine.perform(playbook)
-            #expect(second.lines == ["install updates: alreadyDone", "reboot: alreadyDone"])
+            #expect(try await machine.needs().outcome == .alreadyDone)
+            #expect(try await machine.perform().lines == ["install updates: alreadyDone", "reboot: alreadyDone"])
             try await machine.command(
                 "rpm --erase --allmatches kernel-uek-core; rm /source/*.rpm; createrepo_c --quiet /source"
             )
-            #expect(try await machine.needs(playbook).outcome == .alreadyDone, "a node without such a package")
+            #expect(try await machine.needs().outcome == .alreadyDone, "a node without such a package")
         }
     }
 
@@ -307,15 +253,13 @@ struct NodePlaybookTests {
         async throws
     {
         try await withRepository { machine in
-            let playbook = try Playbook.ready("os-patch-rpm")
-            #expect(try await machine.perform(playbook).lines == ["install updates: done", "reboot: done"])
-            let loader = Self.write("#!/bin/sh\necho /boot/vmlinuz-1-150500.1.1.noarch", to: "/usr/local/bin/grubby")
-            try await machine.command(loader)
-            #expect(try await machine.needs(playbook).outcome == .alreadyDone)
+            #expect(try await machine.perform().lines == ["install updates: done", "reboot: done"])
+            try await machine.standIn("echo /boot/vmlinuz-1-150500.1.1.noarch", for: "grubby")
+            #expect(try await machine.needs().outcome == .alreadyDone)
             try await machine.command("echo 'PRETTY_NAME=\"Amazon Linux 2023.9\"' >/etc/os-release")
-            let silent = try await machine.needs(playbook)
+            let silent = try await machine.needs()
             #expect(silent.outcome == .failed && silent.trouble.contains("--input RELEASE=latest"), "\(silent.trouble)")
-            #expect(try await machine.needs(playbook, inputs: ["RELEASE": "latest"]).outcome == .alreadyDone)
+            #expect(try await machine.needs(["RELEASE": "latest"]).outcome == .alreadyDone)
         }
     }
 
@@ -323,54 +267,40 @@ struct NodePlaybookTests {
     {
         try await withRepository { machine in
             try await machine.command("mv /source /gone")
-            let answer = try await machine.needs(try Playbook.ready("os-patch-rpm"))
+            let answer = try await machine.needs()
             #expect(answer.outcome == .failed)
             #expect(answer.output.contains("dnf check-update ended with 1"), "\(answer.output)")
         }
     }
 
-    /// A shell line that writes a program.
-    private static func write(_ text: String, to path: String) -> String {
-        "cat >'\(path)' <<'STANDIN'\n\(text)\nSTANDIN\nchmod 755 '\(path)'"
-    }
-
     @Test func `kubeadm from a bundle: it is brought, unpacked and its images are imported`() async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("kubeadm-upgrade-bundle")
-            for version in ["1.35.4", "1.36.2"] {
-                for (name, text) in Self.programs(version) {
-                    try await machine.makePackage(name, "\(version)-1.1", in: "/\(version)", program: text)
-                }
-            }
-            let bundle = machine.host.path("bundle.tar.gz")
+        try await PracticeMachine.run("kubeadm-upgrade-bundle", to: "v1.36.2", inputs: Self.bundle) { machine in
+            try await KubeadmNode.install(on: machine)
+            try await machine.standIn("echo \"ctr $*\" >>/var/log/calls", for: "ctr")
             try await machine.command(
                 """
-                dpkg --install /1.35.4/*.deb; cd /1.36.2; mkdir images; echo image >images/etcd.tar
-                tar --create --gzip --file '\(bundle)' *.deb images; cd /; rm -r /1.36.2
-                \(Self.write("#!/bin/sh\necho \"ctr $*\" >>/var/log/calls", to: "/usr/local/bin/ctr"))
+                cd \(KubeadmNode.packages); mkdir images; echo image >images/etcd.tar
+                tar --create --gzip --file ~/bundle.tar.gz *.deb images; cd /; rm -r /var/lib/evenkeel
                 """
             )
-            let inputs = ["BUNDLE": "bundle.tar.gz"]
-            let prepared = try await machine.prepare(playbook, to: "v1.36.2", inputs: inputs)
-            let reports = try await machine.perform(playbook, to: "v1.36.2", inputs: inputs)
-            #expect((prepared + reports).allSatisfy { $0.outcome == .done }, "\((prepared + reports).lines)")
+            let prepared = try await machine.prepare()
+            let reports = try await machine.perform()
+            #expect((prepared + reports).notDone == [])
             let calls = try await machine.calls()
             #expect(calls.first == "ctr --namespace k8s.io images import /var/lib/evenkeel/checked/images/etcd.tar")
             #expect(calls.dropFirst().first == "kubeadm upgrade node")
             #expect(try await machine.command("kubeadm version; kubelet --version") == "v1.36.2\nKubernetes v1.36.2\n")
-            let again = try await machine.prepare(playbook, to: "v1.36.2", inputs: inputs)
-            #expect(again.first { $0.name == "bring the bundle" }?.outcome == .alreadyDone)
-            let second = try await machine.perform(playbook, to: "v1.36.2", inputs: inputs)
-            #expect(second.allSatisfy { $0.outcome != .failed }, "\(second.lines)")
+            #expect(try await machine.prepare().first { $0.name == "bring the bundle" }?.outcome == .alreadyDone)
+            #expect(try await machine.perform().trouble == nil)
         }
     }
 
     @Test(.thorough) func `kubeadm from a bundle: one of another version is undone`() async throws {
-        try await PracticeMachine.run { machine in
-            let bundle = machine.host.path("bundle.tar.gz")
-            try await machine.command("cd /; mkdir x; touch x/kubeadm_1.36.1-1.1_all.deb; tar -czf '\(bundle)' -C x .")
-            let playbook = try Playbook.ready("kubeadm-upgrade-bundle")
-            let reports = try await machine.prepare(playbook, to: "v1.36.2", inputs: ["BUNDLE": "bundle.tar.gz"])
+        try await PracticeMachine.run("kubeadm-upgrade-bundle", to: "v1.36.2", inputs: Self.bundle) { machine in
+            try await machine.command(
+                "cd /; mkdir x; touch x/kubeadm_1.36.1-1.1_all.deb; tar -czf ~/bundle.tar.gz -C x ."
+            )
+            let reports = try await machine.prepare()
             #expect(reports.last?.name == "bring the bundle")
             #expect(reports.last?.failure?.hasSuffix("undone") == true)
             #expect(try await machine.command("ls -A /var/lib/evenkeel/bundle").isEmpty)
@@ -382,52 +312,45 @@ struct NodePlaybookTests {
     @Test func `kernel-reboot: only a node with a newer kernel reboots, or every one where that is forced, once`()
         async throws
     {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("kernel-reboot")
+        try await PracticeMachine.run("kernel-reboot") { machine in
             try await machine.command("touch \"/boot/vmlinuz-$(uname -r)\" /boot/vmlinuz-0-rescue-1f")
-            #expect(try await machine.perform(playbook).lines == ["reboot: alreadyDone"])
-            #expect(try await machine.needs(playbook).outcome == .alreadyDone)
-            #expect(try await machine.needs(playbook, inputs: ["FORCE": "yes"]).outcome == .done)
+            #expect(try await machine.perform().lines == ["reboot: alreadyDone"])
+            #expect(try await machine.needs().outcome == .alreadyDone)
+            #expect(try await machine.needs(["FORCE": "yes"]).outcome == .done)
             #expect(try await machine.calls().isEmpty)
             try await machine.command("touch /boot/vmlinuz-999.1.0")
-            #expect(try await machine.needs(playbook).outcome == .done)
-            #expect(try await machine.perform(playbook).lines == ["reboot: done"])
+            #expect(try await machine.needs().outcome == .done)
+            #expect(try await machine.perform().lines == ["reboot: done"])
             #expect(try await machine.calls() == ["reboot", "systemctl is-active --quiet kubelet"])
             // As after the boot: the mark names the one before.
             try await machine.command("echo before >/var/lib/evenkeel/reboot-run")
-            #expect(try await machine.perform(playbook, inputs: ["FORCE": "yes"]).lines == ["reboot: alreadyDone"])
-        }
-    }
-
-    @Test(arguments: ["kernel-reboot", "service-reboot", "os-patch"])
-    func `a kernel that was there at the last boot, and was not chosen, asks for no reboot`(name: String) async throws {
-        let playbook = try Playbook.ready(name)
-        let check = try #require(playbook.steps(for: .worker).last?.check)
-        try await PracticeMachine.run { machine in
-            let question = "RUN_ID=run; FORCE=no; (\(check)) && echo stays"
-            try await machine.command("touch /boot/vmlinuz-999.1.0-rpi-v8")
-            #expect(try await machine.command("(set +e; \(question); true)").isEmpty)
-            // As if it were older than the machine's start.
-            let old = "#!/bin/sh\necho \"1 $3\""
-            #expect(
-                try await machine.command("\(Self.write(old, to: "/usr/local/bin/stat"))\n\(question)") == "stays\n"
-            )
+            #expect(try await machine.perform(["FORCE": "yes"]).lines == ["reboot: alreadyDone"])
         }
     }
 
     @Test(arguments: ["kernel-reboot", "service-reboot", "os-patch", "os-patch-rpm"])
-    func `a host that has Docker and no kubelet is back once Docker runs`(name: String) async throws {
-        let verify = try #require(try Playbook.ready(name).steps(for: .worker).last?.verify)
-        try await PracticeMachine.run { machine in
-            let docker = Self.write("#!/bin/sh\ntest \"$3\" = docker", to: "/usr/local/bin/systemctl")
-            try await machine.command("\(docker)\n\(verify)")
+    func `a host without a kubelet is back once Docker runs, and a kernel from before its boot asks for no reboot`(
+        name: String
+    ) async throws {
+        try await PracticeMachine.run(name) { machine in
+            let reboot = try #require(machine.playbook.steps(for: .worker).last)
+            try await machine.standIn("test \"$3\" = docker", for: "systemctl")
+            try await machine.command(#require(reboot.verify))
+            // That one asks rpm for its kernels.
+            if name == "os-patch-rpm" { return }
+            let question = "RUN_ID=run; FORCE=no; (\(try #require(reboot.check))) && echo stays"
+            try await machine.command("touch /boot/vmlinuz-999.1.0-rpi-v8")
+            #expect(try await machine.command("(set +e; \(question); true)").isEmpty)
+            // As if it were older than the machine's start.
+            try await machine.standIn("echo \"1 $3\"", for: "stat")
+            #expect(try await machine.command(question) == "stays\n")
         }
     }
 
     @Test(.thorough) func `kernel-reboot: a node without a kubelet afterwards has failed`() async throws {
-        try await PracticeMachine.run { machine in
+        try await PracticeMachine.run("kernel-reboot") { machine in
             try await machine.fail("systemctl-is-active")
-            let reports = try await machine.perform(try Playbook.ready("kernel-reboot"), inputs: ["FORCE": "yes"])
+            let reports = try await machine.perform(["FORCE": "yes"])
             #expect(reports.lines == ["reboot: failed (verify: exit status 1)"])
             #expect(reports[0].output.contains("neither a kubelet nor a Docker daemon came up"))
         }

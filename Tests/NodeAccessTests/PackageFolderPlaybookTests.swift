@@ -1,5 +1,4 @@
 // Root installs what lies in a folder of the node, so the ready playbooks take nothing that others may change.
-import Foundation
 import Playbooks
 import Rollout
 import Testing
@@ -25,35 +24,33 @@ struct PackageFolderPlaybookTests {
     private static let folder = "/var/lib/evenkeel/packages"
 
     @Test func `a folder that others may change is refused by name, and the advice mends it`() async throws {
-        try await PracticeMachine.run { machine in
-            var playbook = try Playbook.ready("service-reboot")
-            playbook.stages[0].steps.removeLast(playbook.stages[0].steps.count - 1)
+        try await PracticeMachine.run("service-reboot") { machine in
+            machine.playbook.stages[0].steps.removeSubrange(1...)
             for (what, fault, name) in Self.faults {
                 try await machine.command("mkdir -p \(Self.folder); touch \(Self.folder)/one.deb; \(fault)")
-                let refused = try await machine.perform(playbook)
+                let refused = try await machine.perform()
                 #expect(refused.last?.outcome == .failed, "\(what)")
                 let words = refused.last?.output ?? ""
                 #expect(words.contains("others than root may \(name)"), "\(what): \(words)")
                 let advice = try #require(words.split(separator: "`").dropFirst().first, "\(what): \(words)")
                 try await machine.command(String(advice))
-                #expect(try await machine.perform(playbook).lines == ["packages are safe: done"], "\(what)")
+                #expect(try await machine.perform().lines == ["packages are safe: done"], "\(what)")
             }
         }
     }
 
     @Test func `packages in the folder of earlier versions are used, unless the new one is there`() async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("service-reboot")
-            let none = try await machine.perform(playbook)
+        try await PracticeMachine.run("service-reboot") { machine in
+            let none = try await machine.perform()
             #expect(none.last?.output.contains("there is no folder \(Self.folder): make it as root") == true)
-            try await machine.makePackage("evenkeel-one", "1", in: "/var/tmp/evenkeel", program: "#!/bin/sh")
-            let used = try await machine.perform(playbook)
+            try await machine.makePackage("evenkeel-one", "1", in: "/var/tmp/evenkeel")
+            let used = try await machine.perform()
             #expect(used.dropFirst().first?.outcome == .done, "\(used.lines)")
             try await machine.command("chown nobody /var/tmp/evenkeel")
-            let refused = try await machine.perform(playbook)
+            let refused = try await machine.perform()
             #expect(refused.last?.output.contains("others than root may change /var/tmp/evenkeel: ") == true)
             try await machine.command("mkdir \(Self.folder)")
-            #expect(try await machine.perform(playbook).map(\.name) == ["packages are safe", "packages are there"])
+            #expect(try await machine.perform().map(\.name) == ["packages are safe", "packages are there"])
         }
     }
 }

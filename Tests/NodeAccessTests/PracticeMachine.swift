@@ -11,8 +11,11 @@ import Testing
 
 /// Its programs are those of this system, except for the stand-ins that a test installs. Root is needed, and overlayfs.
 struct PracticeMachine: Sendable {
-    let host: SSHServer
+    let node: TestNode
     let shell: SSHNodeShell
+    var playbook: Playbook
+    var environment: PlaybookEnvironment
+    var inputs: [String: String]
 
     /// Whether such machines can be had here.
     static var isPossible: Bool {
@@ -20,20 +23,28 @@ struct PracticeMachine: Sendable {
         return (try? String(contentsOfFile: "/proc/filesystems", encoding: .utf8))?.contains("overlay") == true
     }
 
-    static func run(_ body: (PracticeMachine) async throws -> Void) async throws {
-        try await SSHServer.run(["Subsystem sftp internal-sftp"], isOverlaid: true) { host in
-            var options = try host.options(reboot: "echo reboot >>/var/log/calls; echo 2 >'\(host.path("boot"))'")
-            options.uploadFolder = host.folder.path
-            try host.write("1", to: "boot")
-            let machine = PracticeMachine(host: host, shell: host.shell(options))
-            do {
-                try await machine.command(setUp)
-                try await body(machine)
-            } catch {
-                await machine.shell.close()
-                throw error
-            }
-            await machine.shell.close()
+    /// - Parameter name: of the ready playbook that it performs.
+    static func run(
+        _ name: String,
+        as role: PlaybookRole = .worker,
+        to version: String = "",
+        inputs: [String: String] = [:],
+        _ body: (inout PracticeMachine) async throws -> Void
+    ) async throws {
+        let path = URL(filePath: #filePath).appending(path: "../../../playbooks/\(name).yaml").standardized.path
+        let playbook = try Playbook.load(file: path, text: String(contentsOfFile: path, encoding: .utf8))
+        let environment = PlaybookEnvironment(node: "node-1", role: role, targetVersion: version, runID: "run")
+        try await TestNode.run(isOverlaid: true) { node in
+            node.options.rebootCommand = "echo reboot >>/var/log/calls; echo new >~/boot"
+            var machine = Self(
+                node: node,
+                shell: node.shell(),
+                playbook: playbook,
+                environment: environment,
+                inputs: inputs
+            )
+            try await machine.command(setUp)
+            try await body(&machine)
         }
     }
 
@@ -58,53 +69,41 @@ struct PracticeMachine: Sendable {
     /// - Returns: what it wrote.
     @discardableResult
     func command(_ script: String) async throws -> String {
-        let result = try await shell.run(
+        let result = try await shell.connection(to: node.target).execute(
             "sh -es",
-            standardInput: Array(script.utf8),
-            on: host.target,
+            standardInput: script,
             timeout: .seconds(60)
         )
-        guard result.succeeded else {
-            throw SSHServer.Failure(reason: "\(result.exit): \(result.standardOutput.text)\(result.standardError.text)")
-        }
+        try #require(result.succeeded, "\(script)\n\(result.standardOutput.text)\(result.standardError.text)")
         return result.standardOutput.text
     }
 
-    /// A Debian package with one program in it, `/usr/bin/NAME`.
-    func makePackage(_ name: String, _ version: String, in folder: String, program: String) async throws {
+    /// Puts a shell script in the place of a program.
+    func standIn(_ script: String, for name: String, in folder: String = "/usr/local/bin") async throws {
+        try await command("install -D -m 755 /dev/stdin '\(folder)/\(name)' <<'STANDIN'\n#!/bin/sh\n\(script)\nSTANDIN")
+    }
+
+    /// A Debian package with one shell script in it, `/usr/bin/NAME`.
+    func makePackage(_ name: String, _ version: String, in folder: String, program: String = "") async throws {
+        try await standIn(program, for: name, in: "/package/usr/bin")
         try await command(
             """
-            root=$(mktemp -d)
-            mkdir -p "$root/DEBIAN" "$root/usr/bin" '\(folder)'
+            mkdir -p /package/DEBIAN '\(folder)'
             printf 'Package: \(name)\\nVersion: \(version)\\nArchitecture: all\\nMaintainer: x <x@x>\\nDescription: x\\n' \
-              >"$root/DEBIAN/control"
-            cat >"$root/usr/bin/\(name)" <<'PROGRAM'
-            \(program)
-            PROGRAM
-            chmod 755 "$root/usr/bin/\(name)"
-            dpkg-deb --root-owner-group --build "$root" '\(folder)/\(name)_\(version)_all.deb' >/dev/null
+              >/package/DEBIAN/control
+            dpkg-deb -Znone --root-owner-group --build /package '\(folder)/\(name)_\(version)_all.deb'; rm -r /package
             """
         )
     }
 
-    /// The same for dnf.
-    ///
-    /// - Parameter isKernel: puts the program where a kernel is, and lets several versions be installed.
-    func makeRPM(
-        _ name: String,
-        _ version: String,
-        in folder: String,
-        program: String,
-        isKernel: Bool = false
-    ) async throws {
+    /// The same for dnf. A kernel's program is where a kernel is, and several of its versions can be installed.
+    func makeRPM(_ name: String, _ version: String, in folder: String, program: String = "") async throws {
+        let isKernel = name.hasPrefix("kernel")
         let place = isKernel ? "/lib/modules/\(version)-150500.1.1.noarch/vmlinuz" : "/usr/bin/\(name)"
+        try await standIn(program, for: "program", in: "/rpm")
         try await command(
             """
-            root=$(mktemp -d)
-            cat >"$root/program" <<'PROGRAM'
-            \(program)
-            PROGRAM
-            cat >"$root/spec" <<SPEC
+            cat >/rpm/spec <<SPEC
             Name: \(name)
             Version: \(version)
             Release: 150500.1.1
@@ -116,12 +115,12 @@ struct PracticeMachine: Sendable {
             %description
             x
             %install
-            install -D -m 755 $root/program %{buildroot}\(place)
+            install -D -m 755 /rpm/program %{buildroot}\(place)
             %files
             \(place)
             SPEC
             rpmbuild -bb --quiet --define "_rpmdir \(folder)" \
-              --define '_build_name_fmt %%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm' "$root/spec"
+              --define '_build_name_fmt %%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm' /rpm/spec
             """
         )
     }
@@ -134,78 +133,40 @@ struct PracticeMachine: Sendable {
     func fail(_ what: String) async throws { try await command("touch '/fail/\(what)'") }
     func mend() async throws { try await command("rm -f /fail/*") }
 
-    /// Does a role's steps in order, up to the first that fails, as a run does.
-    func perform(
-        _ playbook: Playbook,
-        as role: PlaybookRole = .worker,
-        to version: String = "",
-        step: String = "",
-        inputs: [String: String] = [:]
-    ) async throws -> [StepReport] {
-        try await perform(playbook.steps(for: role), of: playbook, as: role, to: version, step, inputs)
+    /// Does its role's steps in order, up to the first that fails, as a run does.
+    func perform(_ more: [String: String] = [:]) async throws -> [StepReport] {
+        try await perform(playbook.steps(for: environment.role), more)
     }
 
     /// Does the same with what comes before any node leaves service.
-    func prepare(
-        _ playbook: Playbook,
-        as role: PlaybookRole = .worker,
-        to version: String = "",
-        step: String = "",
-        inputs: [String: String] = [:]
-    ) async throws -> [StepReport] {
-        try await perform(playbook.preparations(for: role), of: playbook, as: role, to: version, step, inputs)
+    func prepare(_ more: [String: String] = [:]) async throws -> [StepReport] {
+        try await perform(playbook.preparations(for: environment.role), more)
     }
 
     /// Asks as a run does whether there is anything to do.
-    func needs(_ playbook: Playbook, inputs: [String: String] = [:]) async throws -> StepReport {
-        let environment = PlaybookEnvironment(node: "node-1", role: .worker, runID: "run")
-        return try await shell.ask(
-            needed: playbook.needed ?? "",
-            on: host.target,
-            variables: environment.variables(inputs: try playbook.resolveInputs(given: inputs))
-        )
+    func needs(_ more: [String: String] = [:]) async throws -> StepReport {
+        try await shell.ask(needed: playbook.needed ?? "", on: node.target, variables: variables(more))
     }
 
-    private func perform(
-        _ steps: [PlaybookStep],
-        of playbook: Playbook,
-        as role: PlaybookRole,
-        to version: String,
-        _ upgradeStep: String,
-        _ inputs: [String: String]
-    ) async throws -> [StepReport] {
-        var environment = PlaybookEnvironment(node: "node-1", role: role, targetVersion: version, runID: "run")
-        if !upgradeStep.isEmpty { (environment.upgradeStep, environment.fromVersion) = (upgradeStep, "v1.35.4") }
-        let variables = environment.variables(inputs: try playbook.resolveInputs(given: inputs))
+    private func variables(_ more: [String: String]) throws -> [String: String] {
+        environment.variables(inputs: try playbook.resolveInputs(given: inputs.merging(more) { $1 }))
+    }
+
+    private func perform(_ steps: [PlaybookStep], _ more: [String: String]) async throws -> [StepReport] {
         var reports: [StepReport] = []
-        for step in steps {
-            let report = try await shell.perform(
-                step,
-                on: host.target,
-                variables: variables,
-                rebootTimeout: playbook.rebootTimeout,
-                rebootedFrom: nil,
-                pass: StepPass()
-            )
-            reports.append(report)
-            if report.outcome == .failed { break }
+        for step in steps where reports.last?.outcome != .failed {
+            reports.append(try await shell.perform(step, on: node.target, variables(more)))
         }
         return reports
-    }
-}
-
-extension Playbook {
-    /// A ready one.
-    static func ready(_ name: String) throws -> Playbook {
-        let project = (0..<3).reduce(URL(filePath: #filePath).resolvingSymlinksInPath()) { url, _ in
-            url.deletingLastPathComponent()
-        }
-        let path = project.appending(path: "playbooks/\(name).yaml").path
-        return try Playbook.load(file: path, text: String(contentsOfFile: path, encoding: .utf8))
     }
 }
 
 extension [StepReport] {
     /// Step and outcome, for comparison; with the reason of a failure.
     var lines: [String] { map { "\($0.name): \($0.outcome)\($0.failure.map { " (\($0))" } ?? "")" } }
+    /// Why the last step failed, with the end of its output.
+    var trouble: String? { last?.outcome == .failed ? last?.trouble : nil }
+    var failedStep: String? { last?.outcome == .failed ? last?.name : nil }
+    /// The lines of all steps that were not done now.
+    var notDone: [String] { filter { $0.outcome != .done }.lines }
 }

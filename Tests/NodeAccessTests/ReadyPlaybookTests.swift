@@ -27,19 +27,18 @@ struct ReadyPlaybookTests {
         first: [String],
         again: [String]
     ) async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("kubeadm-upgrade")
-            try await KubeadmNode.install(on: machine, controlPlane: role != .worker)
-            let reports = try await machine.perform(playbook, as: role, to: "v1.36.2")
-            #expect(reports.allSatisfy { $0.outcome != .failed }, "\(reports)")
-            #expect(reports.map(\.name) == playbook.steps(for: role).map(\.name))
+        try await PracticeMachine.run("kubeadm-upgrade", as: role, to: "v1.36.2") { machine in
+            try await KubeadmNode.install(on: machine)
+            let reports = try await machine.perform()
+            #expect(reports.trouble == nil)
+            #expect(reports.map(\.name) == machine.playbook.steps(for: role).map(\.name))
             #expect(try await machine.calls() == first + Self.restart)
             let versions = try await machine.command("kubeadm version; kubelet --version; apt-mark showhold")
             #expect(versions == "v1.36.2\nKubernetes v1.36.2\nkubeadm\nkubectl\nkubelet\n")
             let flags = try await machine.command("cat \(KubeadmNode.flags)")
             #expect(flags == "KUBELET_KUBEADM_ARGS=\"--node-ip=10.0.0.7 --v=2\"\n", "this kubelet would not start")
-            let second = try await machine.perform(playbook, as: role, to: "v1.36.2")
-            #expect(second.allSatisfy { $0.outcome != .failed })
+            let second = try await machine.perform()
+            #expect(second.trouble == nil)
             #expect(second.filter { $0.outcome == .alreadyDone }.count == reports.count - 2 - again.count)
             #expect(try await machine.calls() == again + Self.restart)
         }
@@ -47,7 +46,6 @@ struct ReadyPlaybookTests {
 
     /// Has every image but those that are pulled.
     private static let crictl = """
-        #!/bin/sh
         case "$1" in
         inspecti) grep --quiet --line-regexp --fixed-strings "$2" /var/lib/images ;;
         pull) test ! -e /fail/pull; echo "$2" >>/var/lib/images; echo "crictl $*" >>/var/log/calls ;;
@@ -58,20 +56,12 @@ struct ReadyPlaybookTests {
 
     @Test(arguments: Thoroughness.cases(1, among: [PlaybookRole.firstControlPlane, .worker]))
     func `kubeadm: a node has packages, disk and images before any leaves service`(role: PlaybookRole) async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("kubeadm-upgrade")
-            try await KubeadmNode.install(on: machine, controlPlane: role != .worker)
-            try await machine.command(
-                """
-                cat >/usr/local/bin/crictl <<'STANDIN'
-                \(Self.crictl)
-                STANDIN
-                chmod 755 /usr/local/bin/crictl; mkdir -p /var/lib/etcd /etc/kubernetes/manifests
-                touch /etc/kubernetes/manifests/etcd.yaml; echo mirror/dns/coredns:v1.12.0 >/var/lib/images
-                """
-            )
-            let reports = try await machine.prepare(playbook, as: role, to: "v1.36.2")
-            #expect(reports.allSatisfy { $0.outcome != .failed }, "\(reports)")
+        try await PracticeMachine.run("kubeadm-upgrade", as: role, to: "v1.36.2") { machine in
+            try await KubeadmNode.install(on: machine)
+            try await machine.standIn(Self.crictl, for: "crictl")
+            try await machine.command("mkdir -p /var/lib/etcd; touch /etc/kubernetes/manifests/etcd.yaml")
+            try await machine.command("echo mirror/dns/coredns:v1.12.0 >/var/lib/images")
+            #expect(try await machine.prepare().trouble == nil)
             let pulled = role == .worker ? ["kube-proxy"] : ["kube-apiserver", "kube-proxy"]
             let snapshot = role == .worker ? [] : ["etcdctl snapshot save /var/lib/etcd/evenkeel.db"]
             #expect(try await machine.calls() == pulled.map { "crictl pull mirror/\($0):v1.36.2" } + snapshot)
@@ -79,7 +69,7 @@ struct ReadyPlaybookTests {
             if role != .worker {
                 #expect(try await machine.command("cat /var/backups/evenkeel/etcd-run.db") == "data\n")
             }
-            let room = try await machine.prepare(playbook, as: role, to: "v1.36.2", inputs: ["FREE_MIB": "999999999"])
+            let room = try await machine.prepare(["FREE_MIB": "999999999"])
             #expect(room.last?.trouble.contains("MiB are free in /var/lib, and 999999999 are wanted") == true)
         }
     }
@@ -95,23 +85,50 @@ struct ReadyPlaybookTests {
     func `kubeadm: a failure at any step stops there, and the next run ends what was begun`(
         fault: String,
         step: String
-    ) async throws {
-        let playbook = try Playbook.ready("kubeadm-upgrade")
-        try await PracticeMachine.run { machine in
-            try await KubeadmNode.install(on: machine, controlPlane: true)
+    )
+        async throws
+    {
+        try await PracticeMachine.run("kubeadm-upgrade", as: .firstControlPlane, to: "v1.36.2") { machine in
+            try await KubeadmNode.install(on: machine)
             let hidden = ["package": "kubeadm", "kubelet-package": "kubelet"][fault]
             if let hidden { try await machine.command("mv /var/lib/evenkeel/packages/\(hidden)_* /old/") }
             if hidden == nil { try await machine.fail(fault) }
-            let reports = try await machine.perform(playbook, as: .firstControlPlane, to: "v1.36.2")
-            #expect(reports.last?.name == step)
-            #expect(reports.last?.outcome == .failed)
-            #expect(reports.dropLast().allSatisfy { $0.outcome != .failed })
+            #expect(try await machine.perform().failedStep == step)
             if let hidden { try await machine.command("mv /old/\(hidden)_1.36.2* /var/lib/evenkeel/packages/") }
             try await machine.mend()
-            let second = try await machine.perform(playbook, as: .firstControlPlane, to: "v1.36.2")
-            #expect(second.count == playbook.steps(for: .firstControlPlane).count)
-            #expect(second.allSatisfy { $0.outcome != .failed }, "\(second.lines)")
+            let second = try await machine.perform()
+            #expect(second.count == machine.playbook.steps(for: .firstControlPlane).count)
+            #expect(second.trouble == nil)
             #expect(try await machine.command("kubelet --version") == "Kubernetes v1.36.2\n")
+        }
+    }
+
+    /// `kubeadm upgrade` does much after the API server has its new version, and may end anywhere.
+    @Test(arguments: [(PlaybookRole.firstControlPlane, "apply"), (.controlPlane, "node")])
+    func `kubeadm: an upgrade that is cut off after any phase is completed by the next run`(
+        role: PlaybookRole,
+        command: String
+    ) async throws {
+        let phases = try #require(KubeadmNode.phases[command])
+        try await PracticeMachine.run("kubeadm-upgrade", as: role, to: "v1.36.2") { machine in
+            for stage in machine.playbook.stages.indices {
+                machine.playbook.stages[stage].steps.removeAll { !$0.name.hasPrefix("upgrade the control plane") }
+            }
+            try await KubeadmNode.install(on: machine)
+            try await machine.command("dpkg --install /var/lib/evenkeel/packages/kubeadm_*.deb")
+            for phase in phases {
+                try await machine.command(
+                    "rm -rf /var/lib/phases /var/lib/evenkeel/upgraded; touch /fail/after-\(phase)"
+                )
+                #expect(try await machine.perform().map(\.outcome) == [.failed], "\(phase)")
+                try await machine.mend()
+                #expect(try await machine.perform().map(\.outcome) == [.done], "\(phase)")
+                let done = try await machine.command("cd /var/lib/phases; grep -l --line-regexp 1.36.2 * || :")
+                #expect(done.split(separator: "\n").map(String.init) == phases.sorted(), "\(phase)")
+            }
+            _ = try await machine.calls()
+            #expect(try await machine.perform().map(\.outcome) == [.alreadyDone])
+            #expect(try await machine.calls().isEmpty)
         }
     }
 
@@ -137,8 +154,7 @@ struct ReadyPlaybookTests {
         role: PlaybookRole,
         unit: String
     ) async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("k3s-upgrade")
+        try await PracticeMachine.run("k3s-upgrade", as: role, to: "v1.36.2+k3s1") { machine in
             try await machine.command(
                 """
                 mkdir -p /var/lib/evenkeel/packages; cd /var/lib/evenkeel/packages
@@ -148,9 +164,9 @@ struct ReadyPlaybookTests {
                 \(Self.labels)
                 """
             )
-            let prepared = try await machine.prepare(playbook, as: role, to: "v1.36.2+k3s1")
-            let reports = try await machine.perform(playbook, as: role, to: "v1.36.2+k3s1")
-            #expect((prepared + reports).allSatisfy { $0.outcome == .done }, "\(reports.lines)")
+            let prepared = try await machine.prepare()
+            let reports = try await machine.perform()
+            #expect((prepared + reports).notDone == [])
             let calls = [
                 "chcon --reference /usr/local/bin/k3s /usr/local/bin/.k3s-new", "restorecon /usr/local/bin/k3s",
                 "systemctl restart \(unit)", "systemctl is-active --quiet \(unit)",
@@ -160,29 +176,27 @@ struct ReadyPlaybookTests {
             let after = "k3s version v1.36.2+k3s1 (1a2b3c4d)\n"
             let seen = try await machine.command(state)
             #expect(seen.hasPrefix(after) && seen.hasSuffix("images\n") && !seen.contains(".k3s-new"))
-            let second = try await machine.perform(playbook, as: role, to: "v1.36.2+k3s1")
-            #expect(second[2].outcome == .alreadyDone)
+            #expect(try await machine.perform()[2].outcome == .alreadyDone)
             #expect(try await machine.command(state) == seen)
             try await machine.fail("staying")
-            let restarting = try await machine.perform(playbook, as: role, to: "v1.36.2+k3s1")
-            #expect(restarting.last?.output.contains("\(unit) does not stay up") == true)
+            #expect(try await machine.perform().last?.output.contains("\(unit) does not stay up") == true)
         }
     }
 
     @Test func `k3s: a binary that is damaged or of another version goes no further`() async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("k3s-upgrade")
+        try await PracticeMachine.run("k3s-upgrade", to: "v1.36.2+k3s1") { machine in
             try await machine.command(
                 """
                 mkdir -p /var/lib/evenkeel/packages; cd /var/lib/evenkeel/packages
                 printf '%s' "\(Self.distribution("k3s", "1.36.1+k3s1"))" >k3s; sha256sum k3s >sha256sum-amd64.txt
                 """
             )
-            let other = try await machine.perform(playbook, to: "v1.36.2+k3s1")
+            let other = try await machine.perform()
             #expect(other.lines == [Self.safe, "binary is there and whole: failed (exit status 1)"])
             #expect(other[1].output.contains("is not of version v1.36.2+k3s1"))
             try await machine.command("echo >>/var/lib/evenkeel/packages/k3s")
-            let damaged = try await machine.perform(playbook, to: "v1.36.1+k3s1")
+            machine.environment.targetVersion = "v1.36.1+k3s1"
+            let damaged = try await machine.perform()
             #expect(damaged.lines == [Self.safe, "binary is there and whole: failed (exit status 1)"])
             #expect(try await machine.calls().isEmpty)
             #expect(try await machine.command("test ! -e /usr/local/bin/k3s && echo none") == "none\n")
@@ -196,8 +210,7 @@ struct ReadyPlaybookTests {
         role: PlaybookRole,
         unit: String
     ) async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("rke2-upgrade")
+        try await PracticeMachine.run("rke2-upgrade", as: role, to: "v1.36.3+rke2r1") { machine in
             try await machine.command(
                 """
                 mkdir -p /var/lib/evenkeel/packages /tree/bin /tree/share/rke2 /var/lib/rancher/rke2/bin; cd /tree
@@ -212,13 +225,13 @@ struct ReadyPlaybookTests {
                 \(Self.labels)
                 """
             )
-            let wrong = try await machine.perform(playbook, as: role, to: "v1.36.3+rke2r1")
+            let wrong = try await machine.perform()
             #expect(wrong.lines == [Self.safe, "archive is there and whole: failed (exit status 1; undone)"])
             #expect(try await machine.command("test ! -e /usr/local/.rke2-new && echo none") == "none\n")
-            _ = try await machine.prepare(playbook, as: role, to: "v1.36.2+rke2r1")
+            machine.environment.targetVersion = "v1.36.2+rke2r1"
+            _ = try await machine.prepare()
             #expect(try await machine.calls() == ["ctr images import images"])
-            let reports = try await machine.perform(playbook, as: role, to: "v1.36.2+rke2r1")
-            #expect(reports.allSatisfy { $0.outcome == .done }, "\(reports.lines)")
+            #expect(try await machine.perform().notDone == [])
             #expect(
                 try await machine.calls() == [
                     "restorecon -R /var/lib/rancher/rke2/agent/images",
@@ -233,9 +246,9 @@ struct ReadyPlaybookTests {
                 """
             let expected = "rke2 version v1.36.2+rke2r1 (1a2b3c4d)\nuninstall\nlicense\nimages\n"
             #expect(try await machine.command(state) == expected)
-            let second = try await machine.perform(playbook, as: role, to: "v1.36.2+rke2r1")
+            let second = try await machine.perform()
             #expect(second[2].outcome == .alreadyDone)
-            #expect(second.allSatisfy { $0.outcome != .failed })
+            #expect(second.trouble == nil)
             #expect(try await machine.command(state) == expected)
         }
     }
@@ -253,11 +266,11 @@ struct ReadyPlaybookTests {
         echo 'deb [trusted=yes] file:/source ./' >/etc/apt/sources.list.d/own.list
         """
 
-    private func withUpdates(_ body: (PracticeMachine) async throws -> Void) async throws {
-        try await PracticeMachine.run { machine in
+    private func withUpdates(_ name: String = "os-patch", _ body: (PracticeMachine) async throws -> Void) async throws {
+        try await PracticeMachine.run(name) { machine in
             for name in ["evenkeel-one", "evenkeel-held"] {
-                try await machine.makePackage(name, "1", in: "/old", program: "#!/bin/sh\necho one")
-                try await machine.makePackage(name, "2", in: "/source", program: "#!/bin/sh\necho two")
+                try await machine.makePackage(name, "1", in: "/old", program: "echo one")
+                try await machine.makePackage(name, "2", in: "/source", program: "echo two")
             }
             try await machine.command("dpkg --install /old/*.deb; apt-mark hold evenkeel-held; \(Self.source)")
             try await body(machine)
@@ -269,28 +282,28 @@ struct ReadyPlaybookTests {
         needsReboot: Bool
     ) async throws {
         try await withUpdates { machine in
-            let playbook = try Playbook.ready("os-patch")
             if needsReboot { try await machine.command("touch /var/run/reboot-required") }
-            #expect(try await machine.needs(playbook).outcome == .done)
-            #expect(try await machine.prepare(playbook).lines == ["fetch updates: done"])
+            #expect(try await machine.needs().outcome == .done)
+            #expect(try await machine.prepare().lines == ["fetch updates: done"])
             #expect(try await machine.command("evenkeel-one") == "one\n")
-            let reports = try await machine.perform(playbook)
+            let reports = try await machine.perform()
             let last = needsReboot ? "reboot: done" : "reboot: alreadyDone"
             #expect(reports.lines == ["install updates: done", last])
             #expect(try await machine.command("evenkeel-one; evenkeel-held") == "two\none\n")
             let calls = try await machine.calls()
             #expect(calls == (needsReboot ? ["reboot", "systemctl is-active --quiet kubelet"] : []))
             try await machine.command("rm -f /var/run/reboot-required")
-            let second = try await machine.perform(playbook)
+            let second = try await machine.perform()
             #expect(second.allSatisfy { $0.outcome == .alreadyDone }, "\(second.lines)")
-            #expect(try await machine.needs(playbook).outcome == .alreadyDone)
+            #expect(try await machine.needs().outcome == .alreadyDone)
             #expect(try await machine.calls().isEmpty)
         }
     }
 
-    @Test func `os-patch: it waits for whoever has a lock of apt, and no longer than it is told`() async throws {
+    @Test func `os-patch: it waits for a lock of apt as long as it is told, and a lost source is no sign of health`()
+        async throws
+    {
         try await withUpdates { machine in
-            let playbook = try Playbook.ready("os-patch")
             // fcntl(2) with F_SETLK, as apt does it. Whoever waits ends the holder.
             let hold = """
                 setsid perl -e 'open F, "+>", "/var/lib/apt/lists/lock" or die;
@@ -299,23 +312,15 @@ struct ReadyPlaybookTests {
                 echo $! >/run/holder
                 until test -e /run/held || ! kill -0 $!; do :; done
                 """
-            try await machine.command(
-                """
-                printf '#!/bin/sh\\necho waits >>/var/log/calls; kill $(cat /run/holder)\\n' >/usr/local/bin/sleep
-                chmod 755 /usr/local/bin/sleep; \(hold)
-                """
-            )
-            let late = try await machine.needs(playbook, inputs: ["LOCK_WAIT": "0"])
+            try await machine.standIn("echo waits >>/var/log/calls; kill $(cat /run/holder)", for: "sleep")
+            try await machine.command(hold)
+            let late = try await machine.needs(["LOCK_WAIT": "0"])
             #expect(late.outcome == .failed && late.output.contains("lists/lock"), "\(late.output)")
-            #expect(try await machine.needs(playbook).outcome == .done)
+            #expect(try await machine.needs().outcome == .done)
             #expect(try await machine.calls().first == "waits")
-        }
-    }
 
-    @Test func `os-patch: a source that is gone does not make a node look up to date`() async throws {
-        try await withUpdates { machine in
             try await machine.command("mv /source /gone")
-            let answer = try await machine.needs(try Playbook.ready("os-patch"))
+            let answer = try await machine.needs()
             #expect(answer.outcome == .failed)
             #expect(answer.trouble.contains("exit status 100"), "\(answer.trouble)")
             #expect(try await machine.command("evenkeel-one") == "one\n")
@@ -325,82 +330,69 @@ struct ReadyPlaybookTests {
     @Test func `service-reboot: newer packages of the folder are installed, and the node is rebooted if asked`()
         async throws
     {
-        try await withUpdates { machine in
-            let playbook = try Playbook.ready("service-reboot")
+        try await withUpdates("service-reboot") { machine in
             try await machine.command("apt-mark unhold evenkeel-held; rm /etc/apt/sources.list.d/*; uname -r >/release")
             try await machine.command("touch \"/boot/vmlinuz-$(uname -r)\" /var/run/reboot-required")
-            try await machine.makePackage("evenkeel-not-here", "2", in: "/source", program: "#!/bin/sh")
-            let reports = try await machine.perform(playbook, inputs: ["PACKAGE_DIR": "/source"])
-            #expect(
-                reports.lines == [
-                    "packages are safe: done", "packages are there: done", "install updates: done", "reboot: done",
-                ]
-            )
+            try await machine.makePackage("evenkeel-not-here", "2", in: "/source")
+            let reports = try await machine.perform(["PACKAGE_DIR": "/source"])
+            let steps = ["packages are safe", "packages are there", "install updates", "reboot"]
+            #expect(reports.lines == steps.map { "\($0): done" })
             #expect(try await machine.command("evenkeel-one; evenkeel-held") == "two\ntwo\n")
             #expect(try await machine.command("command -v evenkeel-not-here || echo none") == "none\n")
             #expect(try await machine.calls() == ["reboot", "systemctl is-active --quiet kubelet"])
             try await machine.command("rm -f /var/run/reboot-required")
-            let second = try await machine.perform(playbook, inputs: ["PACKAGE_DIR": "/source"])
+            let second = try await machine.perform(["PACKAGE_DIR": "/source"])
             #expect(second.map(\.outcome) == [.done, .done, .alreadyDone, .alreadyDone])
             #expect(try await machine.calls().isEmpty)
         }
     }
 
     @Test func `docker: both packages get the version that is asked for, and the engine has to answer`() async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("docker-upgrade")
+        // The true names would be in the way of a Docker that this machine has.
+        let inputs = ["VERSION": "5:28.5.2-1", "PACKAGES": "evenkeel-engine evenkeel-client"]
+        try await PracticeMachine.run("docker-upgrade", inputs: inputs) { machine in
             for (version, folder) in [("5:27.1.1-1", "/old"), ("5:28.5.2-1", "/source"), ("5:29.0.0-1", "/source")] {
                 let number = version.dropFirst(2).prefix { $0 != "-" }
                 // As much of `docker version` as the playbook reads.
-                let program = "#!/bin/sh\ntest ! -e /fail/docker || exit 1\necho '\(number)'"
-                try await machine.makePackage("evenkeel-engine", version, in: folder, program: "#!/bin/sh")
+                let program = "test ! -e /fail/docker || exit 1\necho '\(number)'"
+                try await machine.makePackage("evenkeel-engine", version, in: folder)
                 try await machine.makePackage("evenkeel-client", version, in: folder, program: program)
             }
             try await machine.command(
                 "dpkg --install /old/*.deb; ln -sf \"$(command -v evenkeel-client)\" /usr/local/bin/docker; \(Self.source)"
             )
-            // The true names would be in the way of a Docker that this machine has.
-            let inputs = ["VERSION": "5:28.5.2-1", "PACKAGES": "evenkeel-engine evenkeel-client"]
-            #expect(try await machine.prepare(playbook, inputs: inputs).lines == ["fetch Docker: done"])
-            let reports = try await machine.perform(playbook, inputs: inputs)
-            #expect(reports.lines == ["install Docker: done", "restart Docker: done"])
+            #expect(try await machine.prepare().lines == ["fetch Docker: done"])
+            #expect(try await machine.perform().lines == ["install Docker: done", "restart Docker: done"])
             #expect(try await machine.command("docker") == "28.5.2\n")
             #expect(try await machine.calls() == ["systemctl restart docker"])
-            let second = try await machine.perform(playbook, inputs: inputs)
-            #expect(second.map(\.outcome) == [.alreadyDone, .done])
+            #expect(try await machine.perform().map(\.outcome) == [.alreadyDone, .done])
         }
     }
 
     @Test func `containerd: the package comes from here, is installed, and the services restart`() async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("containerd-upgrade")
-            let here = machine.host.path("bundle")
+        let inputs = ["VERSION": "1.7.27-1", "FILE": "bundle/containerd.io_1.7.27-1_all.deb"]
+        try await PracticeMachine.run("containerd-upgrade", inputs: inputs) { machine in
+            let here = machine.node.path("bundle")
             for version in ["1.6.1-1", "1.7.27-1"] {
-                let program = "#!/bin/sh\necho 'containerd \(version)'"
+                let program = "echo 'containerd \(version)'"
                 try await machine.makePackage("containerd.io", version, in: here, program: program)
             }
             try await machine.command("dpkg --install '\(here)/containerd.io_1.6.1-1_all.deb'")
-            let inputs = ["VERSION": "1.7.27-1", "FILE": "bundle/containerd.io_1.7.27-1_all.deb"]
-            let reports = try await machine.perform(playbook, inputs: inputs)
-            #expect(reports.allSatisfy { $0.outcome == .done }, "\(reports)")
+            #expect(try await machine.perform().notDone == [])
             #expect(
                 try await machine.calls() == [
                     "systemctl daemon-reload", "systemctl restart containerd", "systemctl restart kubelet",
                     "systemctl is-active --quiet containerd", "systemctl is-active --quiet kubelet",
                 ]
             )
-            #expect(
-                try await machine.command("containerd.io; ls -A /var/lib/evenkeel/containerd")
-                    == "containerd 1.7.27-1\n"
-            )
-            let second = try await machine.perform(playbook, inputs: inputs)
-            #expect(second.map(\.outcome) == [.alreadyDone, .alreadyDone, .done])
-            let wrong = ["VERSION": "1.7.28-1", "FILE": inputs["FILE"] ?? ""]
-            let refused = try await machine.perform(playbook, inputs: wrong)
+            let state = try await machine.command("containerd.io; ls -A /var/lib/evenkeel/containerd")
+            #expect(state == "containerd 1.7.27-1\n")
+            #expect(try await machine.perform().map(\.outcome) == [.alreadyDone, .alreadyDone, .done])
+            let refused = try await machine.perform(["VERSION": "1.7.28-1"])
             #expect(refused.lines == ["bring the package: failed (verify: exit status 1)"])
             #expect(try await machine.command("containerd.io") == "containerd 1.7.27-1\n")
             try await machine.fail("staying")
-            let restarting = try await machine.perform(playbook, inputs: inputs)
+            let restarting = try await machine.perform()
             #expect(
                 restarting.last?.failure == "verify: exit status 1",
                 "a kubelet that ends again and again is not up"

@@ -10,7 +10,6 @@ struct TwoStepUpgradeTests {
     /// Makes the API server's manifest of what the cluster's settings say, as kubeadm does.
     private static func kubeadm(_ version: String) -> String {
         """
-        #!/bin/sh
         if test "$1" = version; then echo "v\(version)"; exit 0; fi
         if test "$1" = config; then exit 0; fi
         echo "kubeadm $*" >>/var/log/calls
@@ -23,7 +22,6 @@ struct TwoStepUpgradeTests {
     }
 
     private static let kubectl = """
-        #!/bin/sh
         case "$*" in
         *"get configmap"*) cat /var/lib/settings ;;
         *"create configmap"*) for file in "$@"; do test ! -f "$file" || cat "$file"; done ;;
@@ -42,31 +40,21 @@ struct TwoStepUpgradeTests {
         scheduler: {}
         """
 
-    private func ready(_ machine: PracticeMachine) async throws {
-        for version in ["1.35.4", "1.36.2"] {
-            let programs = [
-                ("kubeadm", Self.kubeadm(version)), ("kubelet", "#!/bin/sh\necho 'Kubernetes v\(version)'"),
-                ("kubectl", Self.kubectl),
-            ]
-            for (name, program) in programs {
-                try await machine.makePackage(
-                    name,
-                    "\(version)-1.1",
-                    in: "/var/lib/evenkeel/packages",
-                    program: program
-                )
-            }
+    private func withNode(
+        as role: PlaybookRole = .firstControlPlane,
+        _ body: (PracticeMachine) async throws -> Void
+    ) async throws {
+        try await PracticeMachine.run("kubeadm-upgrade-two-step", as: role) { machine in
+            try await KubeadmNode.install(
+                on: machine,
+                old: KubeadmNode.packages,
+                kubeadm: Self.kubeadm,
+                kubectl: Self.kubectl
+            )
+            try await machine.command("cat >/var/lib/settings <<'SETTINGS'\n\(Self.settings)\nSETTINGS")
+            try await machine.command("echo '    - --feature-gates=Other=true' >/etc/kubernetes/manifests/another.yaml")
+            try await body(machine)
         }
-        try await machine.command(
-            """
-            dpkg --install /var/lib/evenkeel/packages/*_1.35.4*.deb; mkdir -p /etc/kubernetes/manifests
-            cat >/var/lib/settings <<'SETTINGS'
-            \(Self.settings)
-            SETTINGS
-            echo '    image: registry.k8s.io/kube-apiserver:v1.35.4' >/etc/kubernetes/manifests/kube-apiserver.yaml
-            echo '    - --feature-gates=Other=true' >/etc/kubernetes/manifests/another.yaml
-            """
-        )
     }
 
     private func server(_ machine: PracticeMachine) async throws -> String {
@@ -78,61 +66,52 @@ struct TwoStepUpgradeTests {
     private static let trial = "\(flag)\(image):v1.36.2\nKubernetes v1.35.4\n"
 
     @Test func `there, back, there again and on: the server changes, and the kubelet only at the end`() async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("kubeadm-upgrade-two-step")
-            try await ready(machine)
-            func step(_ name: String, to version: String) async throws -> [StepReport] {
-                let before = try await machine.prepare(playbook, as: .firstControlPlane, to: version, step: name)
-                let reports = try await machine.perform(playbook, as: .firstControlPlane, to: version, step: name)
-                #expect((before + reports).allSatisfy { $0.outcome != .failed }, "\((before + reports).lines)")
-                return reports
+        try await withNode { machine in
+            func step(_ name: String, to state: String) async throws {
+                #expect(try await machine.at(name).prepare().trouble == nil)
+                #expect(try await machine.at(name).perform().trouble == nil)
+                #expect(try await server(machine) == state, "\(name)")
             }
-            _ = try await step("trial", to: "v1.36.2")
-            #expect(try await server(machine) == Self.trial)
-            #expect(
-                try await machine.calls() == [
-                    "kubeadm upgrade apply --yes v1.36.2 --etcd-upgrade=false --skip-phases=addon"
-                ]
-            )
-            _ = try await step("back", to: "v1.35.4")
-            #expect(try await server(machine) == "\(Self.flag)\(Self.image):v1.35.4\nKubernetes v1.35.4\n")
-            _ = try await step("trial", to: "v1.36.2")
-            #expect(try await server(machine) == Self.trial)
-            _ = try await step("confirm", to: "v1.36.2")
-            #expect(try await server(machine) == "\(Self.image):v1.36.2\nKubernetes v1.36.2\n")
-            #expect(try await machine.calls().contains("kubeadm upgrade apply --yes v1.36.2"))
+            try await step("trial", to: Self.trial)
+            let apply = "kubeadm upgrade apply --yes v1.36.2"
+            #expect(try await machine.calls() == ["\(apply) --etcd-upgrade=false --skip-phases=addon"])
+            try await step("back", to: "\(Self.flag)\(Self.image):v1.35.4\nKubernetes v1.35.4\n")
+            try await step("trial", to: Self.trial)
+            try await step("confirm", to: "\(Self.image):v1.36.2\nKubernetes v1.36.2\n")
+            #expect(try await machine.calls().contains(apply))
             // Done once, nothing of it is done again but what harms nothing.
-            _ = try await step("confirm", to: "v1.36.2")
+            try await step("confirm", to: "\(Self.image):v1.36.2\nKubernetes v1.36.2\n")
             #expect(try await !machine.calls().contains { $0.hasPrefix("kubeadm") })
         }
     }
 
     @Test func `a step that fails is done again, and ends at the same version`() async throws {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("kubeadm-upgrade-two-step")
-            try await ready(machine)
+        try await withNode { machine in
             try await machine.fail("kubeadm-apply")
-            let first = try await machine.perform(playbook, as: .firstControlPlane, to: "v1.36.2", step: "trial")
-            #expect(first.last?.outcome == .failed && first.last?.name == "upgrade the control plane")
+            #expect(try await machine.at("trial").perform().failedStep == "upgrade the control plane")
             try await machine.mend()
-            let second = try await machine.perform(playbook, as: .firstControlPlane, to: "v1.36.2", step: "trial")
-            #expect(second.allSatisfy { $0.outcome != .failed }, "\(second.lines)")
+            #expect(try await machine.at("trial").perform().trouble == nil)
             #expect(try await server(machine) == Self.trial)
         }
     }
 
     @Test func `a server that behaves as the new version does not go back, and gates are looked at first`() async throws
     {
-        try await PracticeMachine.run { machine in
-            let playbook = try Playbook.ready("kubeadm-upgrade-two-step")
-            try await ready(machine)
-            let back = try await machine.prepare(playbook, as: .controlPlane, to: "v1.35.4", step: "back")
-            #expect(back.last?.trouble.contains("there is no safe way back") == true, "\(back.lines)")
+        try await withNode(as: .controlPlane) { machine in
+            #expect(try await machine.at("back").prepare().trouble?.contains("there is no safe way back") == true)
             try await machine.command(
                 "echo '    - --feature-gates=X=true' >>/etc/kubernetes/manifests/kube-apiserver.yaml"
             )
-            let trial = try await machine.prepare(playbook, as: .controlPlane, to: "v1.36.2", step: "trial")
-            #expect(trial.last?.trouble.contains("feature gates are set") == true, "\(trial.lines)")
+            #expect(try await machine.at("trial").prepare().trouble?.contains("feature gates are set") == true)
         }
+    }
+}
+
+extension PracticeMachine {
+    fileprivate func at(_ step: String) -> PracticeMachine {
+        var machine = self
+        (machine.environment.upgradeStep, machine.environment.fromVersion) = (step, "v1.35.4")
+        machine.environment.targetVersion = step == "back" ? "v1.35.4" : "v1.36.2"
+        return machine
     }
 }

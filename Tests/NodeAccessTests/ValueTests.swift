@@ -30,14 +30,9 @@ import Testing
     }
 
     @Test(arguments: [
-        ("nothing here", ["token"], "nothing here"),
-        ("a=token b=token", ["token"], "a=••• b=•••"),
-        ("token", ["", "token"], "•••"),
-        ("tokens", ["token", "tokens"], "•••"),
-        ("abcd", ["abc", "bcd"], "•••"),
-        ("aaaa", ["aaa"], "•••"),
-        ("two\nlines", ["two\nlines"], "•••"),
-        ("short", ["much longer than that"], "short"),
+        ("nothing here", ["token"], "nothing here"), ("a=token b=token", ["token"], "a=••• b=•••"),
+        ("token", ["", "token"], "•••"), ("tokens", ["token", "tokens"], "•••"), ("abcd", ["abc", "bcd"], "•••"),
+        ("aaaa", ["aaa"], "•••"), ("two\nlines", ["two\nlines"], "•••"), ("short", ["much longer than that"], "short"),
         ("é", ["é"], "•••"),
     ])
     func `secrets become dots`(text: String, secrets: [String], expected: String) {
@@ -90,56 +85,36 @@ import Testing
     private struct Refused: Error {}
 
     private final class Crowd: Sendable {
-        private let state = Mutex((now: 0, most: 0, entries: 0))
-
-        var now: Int { state.withLock { $0.now } }
-        var most: Int { state.withLock { $0.most } }
-        var entries: Int { state.withLock { $0.entries } }
-
-        func enter() { state.withLock { $0 = ($0.now + 1, max($0.most, $0.now + 1), $0.entries + 1) } }
-        func leave() { state.withLock { $0.now -= 1 } }
+        let state = Mutex((now: 0, most: 0, entries: 0))
     }
 
     @Test func `no more are inside than there are places, and all get in`() async throws {
         let gate = LoginGate(places: 3)
         let crowd = Crowd()
-        try await withThrowingTaskGroup(of: Void.self) { group in
+        try await withThrowingDiscardingTaskGroup { group in
             for _ in 0..<60 {
                 group.addTask {
                     try await gate.withPlace {
-                        crowd.enter()
+                        crowd.state.withLock { $0 = ($0.now + 1, max($0.most, $0.now + 1), $0.entries + 1) }
                         for _ in 0..<20 { await Task.yield() }
-                        crowd.leave()
+                        crowd.state.withLock { $0.now -= 1 }
                     }
                 }
             }
-            try await group.waitForAll()
         }
-        #expect(crowd.entries == 60)
-        #expect(crowd.most <= 3)
-        #expect(crowd.now == 0)
+        let (now, most, entries) = crowd.state.withLock { $0 }
+        #expect(now == 0 && most <= 3 && entries == 60)
     }
 
-    @Test func `a cancelled task gives up waiting and takes no place`() async throws {
+    @Test func `a cancelled task gives up waiting and takes no place, and an error gives its place back`() async throws
+    {
         let gate = LoginGate(places: 1)
         try await gate.withPlace {
-            await withTaskGroup(of: Void.self) { group in
-                for _ in 0..<5 {
-                    group.addTask {
-                        await #expect(throws: CancellationError.self) {
-                            try await gate.withPlace { Issue.record("was let in") }
-                        }
-                    }
-                }
-                await Task.yield()
-                group.cancelAll()
-            }
+            let tasks = (0..<5).map { _ in Task { try await gate.withPlace { _ = Issue.record("was let in") } } }
+            await Task.yield()
+            for task in tasks { task.cancel() }
+            for task in tasks { await #expect(throws: CancellationError.self) { try await task.value } }
         }
-        #expect(try await gate.withPlace { "free" } == "free")
-    }
-
-    @Test func `a place is given back after an error`() async throws {
-        let gate = LoginGate(places: 1)
         await #expect(throws: Refused.self) { try await gate.withPlace { throw Refused() } }
         #expect(try await gate.withPlace { "free" } == "free")
     }
