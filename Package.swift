@@ -190,7 +190,7 @@ let package = Package(
         ),
         tests(of: "NodeAccess", ["ClusterModel", "Etcd", "Playbooks", "Ports", "Rollout", "SSH", nioCore, nioPosix]),
         tests(of: "Planning", ["ClusterModel"]),
-        tests(of: "Playbooks", ["ClusterModel", yams]),
+        tests(of: "Playbooks", ["ClusterModel", yams], data: ["Problems"]),
         tests(of: "Practice", ["ClusterModel", "HTTP"], data: ["Recordings"]),
         tests(of: "Releases", ["ClusterModel"]),
         tests(of: "Rehearsal", ["ClusterModel", "Execution", "Planning", "Ports", "Rollout"]),

@@ -1,4 +1,3 @@
-import Foundation
 import Playbooks
 import Testing
 
@@ -35,14 +34,11 @@ import Testing
     }
 
     /// Runs a line of the settings with a program in the place of `socat`.
-    private func run(_ script: String, _ host: String, socat: String) throws -> ShellRun {
-        let folder = FileManager.default.temporaryDirectory.appending(path: "balancer-\(UUID().uuidString)")
-        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(at: folder) }
-        let program = folder.appending(path: "socat")
-        try Data("#!/bin/sh\n\(socat)\n".utf8).write(to: program)
-        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: program.path)
-        let environment = ["PATH": "\(folder.path):/usr/bin:/bin", "HOST": host]
-        return try ShellRun(["sh", "-c", script], input: "", environment: environment)
+    private func run(
+        _ script: String,
+        _ host: String,
+        socat: String
+    ) throws -> (text: String, errors: String, code: Int32) {
+        try Machine(programs: ["socat": socat]).run(["HOST=\(host)", "sh", "-c", script])
     }
 }

@@ -1,5 +1,4 @@
 // Playbooks and settings of random and mutated text: complaints, but no crash and no hang.
-import Foundation
 import Playbooks
 import TestSupport
 import Testing
@@ -7,10 +6,9 @@ import Testing
 @Suite struct PlaybookFuzzTests {
     private static let words = [
         "name", "steps", "stages", "roles", "inputs", "run", "check", "upload", "file", "to", "mode", "sha256",
-        "timeout",
-        "nodes", "worker", "true", ":", ": ", "- ", "\n", "\n  ", "\n    ", "{", "}", "[", "]", "|", ">", "&a", "*a",
-        "<<",
-        "!!int", "'", "\"", "#", "${", "}", "%", "@", "`", "\t", "\0", "ü", "日本", "5m", "0755", "---", "...", "?", ",",
+        "timeout", "nodes", "worker", "true", ":", ": ", "- ", "\n", "\n  ", "\n    ", "{", "}", "[", "]", "|", ">",
+        "&a", "*a", "<<", "!!int", "'", "\"", "#", "${", "}", "%", "@", "`", "\t", "\0", "ü", "日本", "5m", "0755", "---",
+        "...", "?", ",",
     ]
 
     private func tryBoth(_ text: String) {
@@ -26,19 +24,15 @@ import Testing
     @Test(arguments: 0..<300)
     func `random text is read or refused`(seed: Int) {
         var generator = SplitMix(seed: UInt64(seed))
-        tryBoth(
-            (0..<Int.random(in: 1..<120, using: &generator)).map { _ in
-                Self.words.randomElement(using: &generator) ?? ""
-            }.joined()
-        )
+        let count = Int.random(in: 1..<120, using: &generator)
+        tryBoth((0..<count).compactMap { _ in Self.words.randomElement(using: &generator) }.joined())
     }
 
     @Test(arguments: 0..<Thoroughness.cases(100, of: 300))
     func `a good playbook with some bytes changed is read or refused`(seed: Int) throws {
         var generator = SplitMix(seed: UInt64(seed) &+ 1_000)
         let files = ["playbooks/kubeadm-upgrade.yaml", "docs/evenkeel.example.yaml"]
-        let path = projectFolder.appending(path: files[seed % files.count])
-        var bytes = Array(try Data(contentsOf: path))
+        var bytes = Array(try projectText(files[seed % files.count]).utf8)
         for _ in 0..<Int.random(in: 1..<8, using: &generator) {
             let place = Int.random(in: bytes.indices, using: &generator)
             switch Int.random(in: 0..<3, using: &generator) {

@@ -32,19 +32,12 @@ import Testing
 
     private func load(_ text: String) throws -> Playbook { try Playbook.load(file: "p.yaml", text: text) }
 
-    @Test func `every key is read`() throws {
+    @Test func `every key is read, and is the same after it was encoded`() throws {
         let playbook = try load(Self.full)
-        #expect(playbook.name == "os-patch_1.2")
-        #expect(playbook.description == "the lot")
-        #expect(playbook.rebootTimeout == .seconds(5400))
-        #expect(playbook.nodes?.map(\.name) == ["worker-1", "worker-2"])
-        #expect(
-            playbook.inputs == [
-                PlaybookInput(name: "MODE"),
-                PlaybookInput(name: "PACKAGE_DIR", description: "folder", default: "/var/tmp"),
-                PlaybookInput(name: "TOKEN", required: true, secret: true),
-            ]
-        )
+        #expect(playbook.name == "os-patch_1.2" && playbook.description == "the lot")
+        #expect(playbook.rebootTimeout == .seconds(5400) && playbook.nodes?.map(\.name) == ["worker-1", "worker-2"])
+        let folder = PlaybookInput(name: "PACKAGE_DIR", description: "folder", default: "/var/tmp")
+        #expect(playbook.inputs == [.init(name: "MODE"), folder, .init(name: "TOKEN", required: true, secret: true)])
         #expect(playbook.secretInputs == ["TOKEN"])
         let apply = PlaybookStep(
             name: "apply",
@@ -55,6 +48,9 @@ import Testing
             retries: 2
         )
         #expect(playbook.stages.first?.steps == [apply])
+        #expect(apply.scripts.map(\.kind) == [.check, .run, .verify])
+        #expect(apply.scripts.map(\.text) == ["test -e /done", "line one\nline two\n", "true"])
+        #expect(try JSONDecoder().decode(Playbook.self, from: JSONEncoder().encode(playbook)) == playbook)
     }
 
     @Test func `a role gets the steps of all its stages in order`() throws {
@@ -68,10 +64,7 @@ import Testing
         let playbook = try load("name: a\nsteps: [{name: s, run: x}]")
         let step = PlaybookStep(name: "s", run: "x")
         #expect(playbook == Playbook(name: "a", stages: [PlaybookStage(steps: [step])], file: "p.yaml"))
-        #expect(step.timeout == .seconds(300))
-        #expect(step.retries == 0)
-        #expect(step.become)
-        #expect(!step.reboot)
+        #expect(step.timeout == .seconds(300) && step.retries == 0 && step.become && !step.reboot)
         for role in PlaybookRole.allCases { #expect(playbook.steps(for: role) == [step]) }
     }
 
@@ -87,46 +80,11 @@ import Testing
         #expect(try load(text).steps(for: .controlPlane) == [PlaybookStep(name: "s", run: "x")])
     }
 
-    @Test func `a step knows its scripts in order`() {
-        let step = PlaybookStep(name: "s", check: "c", verify: "v")
-        #expect(step.scripts.map(\.kind) == [.check, .verify])
-        #expect(step.scripts.map(\.text) == ["c", "v"])
-    }
-
-    @Test func `nodes the cluster does not have are told with their lines`() throws {
-        let unknown = try load(Self.full).unknownNodes(in: ["worker-1", "worker2", "cp-1"])
-        #expect(
-            unknown.map(\.description) == [
-                "p.yaml:6:5: nodes[1]: the cluster has no node `worker-2` (did you mean `worker2`?)"
-            ]
-        )
-    }
-
-    @Test func `a playbook is the same after it was encoded`() throws {
-        let playbook = try load(Self.full)
-        let encoded = try JSONEncoder().encode(playbook)
-        #expect(try JSONDecoder().decode(Playbook.self, from: encoded) == playbook)
-    }
-
-    @Test func `a playbook without nodes allows every node`() throws {
-        let any = try load("name: a\nsteps: [{name: s, run: x}]")
-        #expect(any.unknownNodes(in: [String]()).isEmpty)
-        #expect(any.allows(node: "x"))
-        let some = try load(Self.full)
-        #expect(some.allows(node: "worker-1"))
-        #expect(!some.allows(node: "worker-3"))
-    }
-
-    @Test func `a script too long for one argument is refused`() {
-        let script = String(repeating: "x", count: PlaybookScript.longestText + 1)
-        let found = complaints { () throws(YAMLProblems) in
-            _ = try Playbook.load(file: "p.yaml", text: "name: a\nsteps: [{name: s, run: \(script)}]")
-        }
-        #expect(
-            found == [
-                "p.yaml:2:24: steps[0].run: the script has 98305 bytes, more than 98304 "
-                    + "(put the bulk in a file on the node)"
-            ]
-        )
+    @Test func `a playbook allows the nodes that it names, or all, and tells those that the cluster lacks`() throws {
+        let (any, some) = try (load("name: a\nsteps: [{name: s, run: x}]"), load(Self.full))
+        #expect(any.unknownNodes(in: [String]()).isEmpty && any.allows(node: "x"))
+        #expect(some.allows(node: "worker-1") && !some.allows(node: "worker-3"))
+        let unknown = some.unknownNodes(in: ["worker-1", "worker2", "cp-1"]).map(\.description)
+        #expect(unknown == ["p.yaml:6:5: nodes[1]: the cluster has no node `worker-2` (did you mean `worker2`?)"])
     }
 }

@@ -4,201 +4,131 @@ import Testing
 
 /// Scripts of one node beside each other, in every shell that a node may have, with `flock` and without.
 @Suite struct ScriptLockTests {
-    struct Kind: Sendable, CustomTestStringConvertible {
-        var shell: [String]
-        var hasFlock: Bool
+    private struct Node {
+        let machine: Machine
+        let shell: [String]
 
-        var testDescription: String { "\(shell.joined(separator: " ")), \(hasFlock ? "flock" : "hard links")" }
-    }
-
-    static let kinds = PlaybookScriptTests.shells.flatMap { shell in
-        [true, false].map { Kind(shell: shell, hasFlock: $0) }
-    }
-
-    /// A machine's folder, with a home in it and, where asked, a `flock` that cannot be used.
-    private struct Machine {
-        let folder: URL
-        let kind: Kind
-
-        static func with(_ kind: Kind, _ body: (Machine) throws -> Void) throws {
-            let manager = FileManager.default
-            let folder = manager.temporaryDirectory.appending(path: "lock-\(UUID().uuidString)")
-            try manager.createDirectory(at: folder.appending(path: "bin"), withIntermediateDirectories: true)
-            defer { try? manager.removeItem(at: folder) }
-            let machine = Machine(folder: folder, kind: kind)
-            if !kind.hasFlock {
-                try machine.write("#!/bin/sh\nexit 1\n", to: "bin/flock")
-                try manager.setAttributes([.posixPermissions: 0o755], ofItemAtPath: machine.path("bin/flock"))
-            }
-            try body(machine)
+        init(_ shell: [String], _ hasFlock: Bool) throws {
+            (machine, self.shell) = (try Machine(programs: hasFlock ? [:] : ["flock": "exit 1"]), shell)
         }
 
-        func path(_ name: String) -> String { folder.appending(path: name).path }
-        func write(_ text: String, to name: String) throws {
-            try Data(text.utf8).write(to: folder.appending(path: name))
-        }
         func text(_ script: String, node: String = "n", _ ticket: ScriptTicket? = nil) throws -> String {
             try PlaybookScript.render(
                 script,
-                environment: ["M": folder.path],
+                environment: [:],
                 timeout: .seconds(60),
-                lock: ScriptLock(node: node),
+                lock: .init(node: node),
                 ticket: ticket
             )
         }
-        func run(_ script: String, node: String = "n", _ ticket: ScriptTicket? = nil) throws -> ShellRun {
-            try ShellRun(
-                kind.shell + ["-s"],
-                input: text(script, node: node, ticket),
-                environment: ["PATH": "\(path("bin")):/usr/bin:/bin", "HOME": folder.path]
-            )
+
+        /// - Returns: its output, and its exit code after that.
+        func run(_ script: String, node: String = "n", _ ticket: ScriptTicket? = nil) throws -> String {
+            let result = try machine.run(shell + ["-s"], input: text(script, node: node, ticket))
+            return "\(result.text)\(result.code)"
+        }
+
+        /// Leaves only the lock of a holder that was killed.
+        func leaveLock(of holder: String) throws {
+            try machine.run(["sh", "-c", "rm -rf ~/.evenkeel-locks; mkdir ~/.evenkeel-locks"])
+            try machine.write("\(holder)\n", to: ".evenkeel-locks/lock-n~7")
         }
     }
 
-    private static let busy = ScriptTicket.Refusal.busy.mark + "\n"
-    /// Runs the text in the file `other`, and shows what came of it.
-    private static let other = #"sh -s <"$M/other" 2>"$M/errors" || echo "code $?""#
+    @Test(arguments: Machine.shells, [true, false])
+    func `while a script runs only those of other nodes begin, and what it leaves running does not keep the lock`(
+        shell: [String],
+        hasFlock: Bool
+    ) throws {
+        let (node, busy) = (try Node(shell, hasFlock), ScriptTicket.Refusal.busy)
+        try node.machine.write(node.text("echo same"), to: "same")
+        try node.machine.write(node.text("echo other", node: "n/2"), to: "other")
+        #expect(try node.run("sh -s <~/other; sh -s <~/same 2>~/errors") == "other\n\(busy.code)")
+        #expect(try node.machine.text("errors") == busy.mark + "\n")
+        #expect(try node.run("sleep 20 >/dev/null 2>&1 & echo $! >~/id") == "0")
+        #expect(try node.run("kill $(cat ~/id); echo next; exit 3") == "next\n3")
+    }
 
-    @Test(arguments: kinds)
-    func `while a script runs no other one of the node begins, and afterwards one does`(kind: Kind) throws {
-        try Machine.with(kind) { machine in
-            try machine.write(try machine.text("touch \"$M/ran\""), to: "other")
-            let result = try machine.run(Self.other)
-            #expect(result.text == "code \(ScriptTicket.Refusal.busy.code)\n")
-            #expect(try String(contentsOfFile: machine.path("errors"), encoding: .utf8) == Self.busy)
-            #expect(!FileManager.default.fileExists(atPath: machine.path("ran")))
-            let next = try machine.run("echo next; exit 3")
-            #expect(next.text == "next\n")
-            #expect(next.code == 3)
+    @Test(arguments: Machine.shells, [true, false])
+    func `a script of a run that was taken over does not begin, and gives the lock back`(
+        shell: [String],
+        hasFlock: Bool
+    ) throws {
+        let (node, overtaken) = (try Node(shell, hasFlock), ScriptTicket.Refusal.overtaken.code)
+        #expect(try node.run("echo new", ScriptTicket(token: 1_800_000_000_007, work: "run/0")) == "new\n0")
+        #expect(try node.run("echo old", ScriptTicket(token: 1_800_000_000_006, work: "run/0")) == "\(overtaken)")
+        #expect(try node.run("echo next", ScriptTicket(token: 1_800_000_000_007)) == "next\n0")
+        #expect(try node.run("echo by hand") == "by hand\n0", "whoever has no ticket is no run")
+    }
+
+    @Test(arguments: Machine.shells, [true, false])
+    func `a script that ended well is not run again by whoever goes on with its run`(
+        shell: [String],
+        hasFlock: Bool
+    ) throws {
+        let (node, ended) = (try Node(shell, hasFlock), "\(ScriptTicket.Refusal.ended.code)")
+        func run(_ token: Int64, _ work: String, ending code: Int32 = 0, isOnce: Bool = true) throws -> String {
+            try node.run("echo ran; exit \(code)", ScriptTicket(token: token, work: work, isOnce: isOnce))
+        }
+        #expect(try run(1, "run/0", ending: 3) == "ran\n3")
+        #expect(try run(2, "run/0") == "ran\n0", "it had failed")
+        #expect(try node.run("exit 1", ScriptTicket(token: 2)) == "1", "a look leaves no trace")
+        #expect(try run(3, "run/0") == ended)
+        #expect(try run(3, "run/0", isOnce: false) == "ran\n0", "another attempt is meant")
+        let question = ScriptTicket(token: 3, work: "run/0").asking
+        #expect(try node.run("exit 1", question) == ended)
+        #expect(try run(3, "run/1") == "ran\n0")
+        #expect(try node.run("exit 1", question) == "1", "another script has run since")
+        #expect(try run(3, "run/0") == "ran\n0")
+    }
+
+    @Test(arguments: Machine.shells, [true, false])
+    func `a holder that was killed holds nothing`(shell: [String], hasFlock: Bool) throws {
+        let node = try Node(shell, hasFlock)
+        // Its process is another one's now, or its boot is over.
+        for holder in ["1 0 x", "4194304 7 x", ""] {
+            try node.leaveLock(of: holder)
+            #expect(try node.run("echo ran") == "ran\n0", "\(holder)")
+            #expect(node.machine.exists(".evenkeel-locks/lock-n~8") == !hasFlock, "\(holder)")
         }
     }
 
-    @Test(arguments: kinds)
-    func `a script of a run that was taken over does not begin, and gives the lock back`(kind: Kind) throws {
-        try Machine.with(kind) { machine in
-            #expect(try machine.run("echo new", ScriptTicket(token: 1_800_000_000_007, work: "run/0")).text == "new\n")
-            let old = try machine.run("echo old", ScriptTicket(token: 1_800_000_000_006, work: "run/0"))
-            #expect(old.text.isEmpty && old.code == Int32(ScriptTicket.Refusal.overtaken.code))
-            #expect(try machine.run("echo next", ScriptTicket(token: 1_800_000_000_007)).text == "next\n")
-            #expect(try machine.run("echo by hand").text == "by hand\n", "whoever has no ticket is no run")
+    @Test(arguments: Machine.shells)
+    func `of several that find a dead holder's lock at once only one takes it`(shell: [String]) throws {
+        let node = try Node(shell, false)
+        try node.machine.write(node.text("mkdir ~/inside || touch ~/two; touch ~/ran; rmdir ~/inside"), to: "other")
+        // A pipeline, as a shell waits for all of its programs by itself.
+        let starters = Array(repeating: #""$@" -s <~/other >/dev/null 2>&1"#, count: 6).joined(separator: " | ")
+        for _ in 1...3 {
+            try node.leaveLock(of: "4194304 7 x")
+            try node.machine.run(["sh", "-c", starters, "sh"] + shell)
+            #expect(node.machine.exists("ran") && !node.machine.exists("two"))
         }
     }
 
-    @Test(arguments: kinds)
-    func `a script that ended well is not run again by whoever goes on with its run`(kind: Kind) throws {
-        try Machine.with(kind) { machine in
-            func run(_ token: Int64, _ work: String, ending code: Int32 = 0, isOnce: Bool = true) throws -> ShellRun {
-                let ticket = ScriptTicket(token: token, work: work, isOnce: isOnce)
-                return try machine.run("echo ran; exit \(code)", ticket)
-            }
-            #expect(try run(1, "run/0", ending: 3).text == "ran\n")
-            #expect(try run(2, "run/0").text == "ran\n", "it had failed")
-            #expect(try machine.run("exit 1", ScriptTicket(token: 2)).code == 1, "a look leaves no trace")
-            let ended = try run(3, "run/0")
-            #expect(ended.text.isEmpty && ended.code == Int32(ScriptTicket.Refusal.ended.code))
-            #expect(try run(3, "run/0", isOnce: false).text == "ran\n", "another attempt is meant")
-            let question = ScriptTicket(token: 3, work: "run/0").asking
-            #expect(try machine.run("exit 1", question).code == Int32(ScriptTicket.Refusal.ended.code))
-            #expect(try run(3, "run/1").text == "ran\n")
-            #expect(try machine.run("exit 1", question).code == 1, "another script has run since")
-            #expect(try run(3, "run/0").text == "ran\n")
-        }
-    }
-
-    @Test(arguments: kinds)
-    func `scripts of other nodes are not in the way`(kind: Kind) throws {
-        try Machine.with(kind) { machine in
-            try machine.write(try machine.text("echo ran", node: "n/2"), to: "other")
-            #expect(try machine.run(Self.other).text == "ran\n")
-        }
-    }
-
-    @Test(arguments: kinds)
-    func `what a script leaves running does not keep the lock`(kind: Kind) throws {
-        try Machine.with(kind) { machine in
-            let result = try machine.run("sleep 20 >/dev/null 2>&1 & echo $! >\"$M/id\"")
-            #expect(result.code == 0)
-            #expect(try machine.run("kill \"$(cat \"$M/id\")\"; echo ended").text == "ended\n")
-        }
-    }
-
-    @Test(arguments: kinds)
-    func `a holder that was killed holds nothing`(kind: Kind) throws {
-        try Machine.with(kind) { machine in
-            let folder = machine.path(".evenkeel-locks")
-            try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-            // Its process is another one's now, or its boot is over.
-            for holder in ["1 0 x", "4194304 7 x", ""] {
-                try machine.write("\(holder)\n", to: ".evenkeel-locks/lock-n~7")
-                #expect(try machine.run("echo ran").text == "ran\n", "\(holder)")
-                let next = folder + "/lock-n~8"
-                #expect(FileManager.default.fileExists(atPath: next) == !kind.hasFlock)
-                try? FileManager.default.removeItem(atPath: next)
-            }
-        }
-    }
-
-    /// A pipeline, as a shell waits for all of its programs by itself.
-    @Test(arguments: kinds.filter { !$0.hasFlock })
-    func `of several that find a dead holder's lock at once only one takes it`(kind: Kind) throws {
-        try Machine.with(kind) { machine in
-            let folder = machine.path(".evenkeel-locks")
-            let script = #"mkdir "$M/inside" || touch "$M/two"; touch "$M/ran"; rmdir "$M/inside""#
-            try machine.write(try machine.text(script), to: "other")
-            for _ in 1...3 {
-                try? FileManager.default.removeItem(atPath: folder)
-                try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-                try machine.write("4194304 7 x\n", to: ".evenkeel-locks/lock-n~7")
-                let starter = #""$@" -s <"$HOME/other" >/dev/null 2>&1"#
-                let starters = Array(repeating: starter, count: 6).joined(separator: " | ")
-                let environment = ["PATH": "\(machine.path("bin")):/usr/bin:/bin", "HOME": machine.folder.path]
-                _ = try ShellRun(["sh", "-c", starters, "sh"] + kind.shell, input: "", environment: environment)
-                #expect(FileManager.default.fileExists(atPath: machine.path("ran")))
-                #expect(!FileManager.default.fileExists(atPath: machine.path("two")))
-            }
-        }
-    }
-
-    @Test(arguments: PlaybookScriptTests.shells)
+    @Test(arguments: Machine.shells)
     func `a script goes on when nobody reads its output any more`(shell: [String]) throws {
-        try Machine.with(Kind(shell: shell, hasFlock: true)) { machine in
-            let text = try machine.text("seq 1 100000; echo end >&2; touch \"$M/done\"")
-            let result = try ShellRun(
-                ["sh", "-c", "\"$@\" -s | head -n 1", "sh"] + shell,
-                input: text,
-                environment: ["PATH": "/usr/bin:/bin", "HOME": machine.folder.path]
-            )
-            #expect(result.text == "1\n")
-            #expect(FileManager.default.fileExists(atPath: machine.path("done")))
-        }
+        let node = try Node(shell, true)
+        let text = try node.text("seq 1 100000; echo end >&2; touch ~/done")
+        #expect(try node.machine.run(["sh", "-c", "\"$@\" -s | head -n 1", "sh"] + shell, input: text).text == "1\n")
+        #expect(node.machine.exists("done"))
     }
 
-    @Test(arguments: kinds)
-    func `a node that has no place for a lock runs scripts all the same`(kind: Kind) throws {
-        try Machine.with(kind) { machine in
-            try machine.write("no folder", to: ".evenkeel-locks")
-            // Root has a second place, which all tests of this machine share.
-            let node = machine.folder.lastPathComponent
-            defer { removeLocks(of: node) }
-            #expect(try machine.run("echo ran", node: node).text == "ran\n")
-        }
-    }
-
-    private func removeLocks(of node: String) {
-        let folder = URL(fileURLWithPath: "/run/evenkeel-locks", isDirectory: true)
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
-        for name in names where name.hasPrefix("lock-\(node)") {
-            try? FileManager.default.removeItem(at: folder.appending(path: name))
-        }
+    @Test(arguments: Machine.shells, [true, false])
+    func `a node that has no place for a lock runs scripts all the same`(shell: [String], hasFlock: Bool) throws {
+        // Root has a second place, which all tests of this machine share.
+        let (node, name) = (try Node(shell, hasFlock), UUID().uuidString)
+        try node.machine.write("no folder", to: ".evenkeel-locks")
+        #expect(try node.run("echo ran", node: name) == "ran\n0")
+        try node.machine.run(["sh", "-c", "rm -f /run/evenkeel-locks/lock-\(name)*"])
     }
 
     @Test(arguments: ["../../etc/passwd", "a b", "ü", String(repeating: "x", count: 300), ""])
     func `a node's name is no path`(name: String) throws {
-        try Machine.with(Kind(shell: ["sh"], hasFlock: true)) { machine in
-            #expect(try machine.run("echo ran", node: name).text == "ran\n")
-            let files = try FileManager.default.contentsOfDirectory(atPath: machine.path(".evenkeel-locks"))
-            #expect(files.count { !$0.hasSuffix(".process") } == 1)
-            #expect(files.allSatisfy { $0.hasPrefix("lock-") && !$0.contains(" ") })
-        }
+        let node = try Node(["sh"], true)
+        #expect(try node.run("echo ran", node: name) == "ran\n0")
+        let files = try node.machine.run(["sh", "-c", "ls -A ~/.evenkeel-locks"]).text.split(separator: "\n")
+        #expect(files.count { !$0.hasSuffix(".process") } == 1)
+        #expect(files.allSatisfy { $0.hasPrefix("lock-") && !$0.contains(" ") })
     }
 }

@@ -13,17 +13,12 @@ extension Playbook {
     static let playbooks = [
         "containerd-upgrade", "docker-upgrade", "k3s-upgrade", "kernel-reboot", "kubeadm-upgrade-bundle",
         "kubeadm-upgrade-rpm", "kubeadm-upgrade-two-step", "kubeadm-upgrade", "node-replace", "os-patch-rpm",
-        "os-patch",
-        "rke2-upgrade", "service-reboot",
+        "os-patch", "rke2-upgrade", "service-reboot",
     ]
-
-    private func text(_ path: String) throws -> String {
-        try String(contentsOf: projectFolder.appending(path: path), encoding: .utf8)
-    }
 
     private func playbook(_ name: String) throws -> Playbook {
         let path = "playbooks/\(name).yaml"
-        return try Playbook.load(file: path, text: text(path))
+        return try Playbook.load(file: path, text: projectText(path))
     }
 
     @Test func `every playbook that is shipped is tested here`() throws {
@@ -32,26 +27,18 @@ extension Playbook {
     }
 
     @Test(arguments: playbooks)
-    func `a shipped playbook loads and its scripts are shell`(name: String) throws {
+    func `a shipped playbook loads, and its scripts are shell that uses no variable that is not there`(
+        name: String
+    ) throws {
         let playbook = try playbook(name)
-        #expect(playbook.name == name)
-        #expect(!playbook.description.isEmpty)
-        for role in PlaybookRole.allCases {
-            #expect(!playbook.steps(for: role).isEmpty)
-        }
-        for script in playbook.scripts {
-            for shell in PlaybookScriptTests.shells {
-                let result = try ShellRun(shell + ["-n"], input: script)
-                #expect(result.code == 0, "\(script)\n\(result.errors)")
-            }
-        }
-    }
-
-    @Test(arguments: playbooks)
-    func `a shipped playbook uses no variable that is not there`(name: String) throws {
-        let playbook = try playbook(name)
+        #expect(playbook.name == name && !playbook.description.isEmpty)
+        #expect(PlaybookRole.allCases.allSatisfy { !playbook.steps(for: $0).isEmpty })
+        let machine = try Machine()
         let known = Set(PlaybookEnvironment.names + playbook.inputs.map(\.name))
-        for script in playbook.scripts {
+        for script in Set(playbook.scripts) {
+            for shell in Machine.shells {
+                #expect(try machine.run(shell + ["-n"], input: script).code == 0, "\(script)")
+            }
             for match in script.matches(of: /\$\{?([A-Z][A-Z_]+)/) {
                 #expect(known.contains(String(match.1)), "\(match.0)")
             }
@@ -91,7 +78,7 @@ extension Playbook {
         name: String
     ) throws {
         func stages(_ name: String) throws -> Substring {
-            let text = try text("playbooks/\(name).yaml")
+            let text = try projectText("playbooks/\(name).yaml")
             return text[try #require(text.firstRange(of: "\nstages:\n")).lowerBound...]
         }
         #expect(try stages(name) == stages("kubeadm-upgrade"))
@@ -109,37 +96,27 @@ extension Playbook {
     }
 
     @Test func `the example is the defaults, but for what there is none of by default`() throws {
-        var settings = try SiteSettings.load(file: "e", text: text("docs/evenkeel.example.yaml"))
-        #expect(settings.nodes.count == 2)
-        settings.nodes = []
+        var settings = try SiteSettings.load(file: "e", text: projectText("docs/evenkeel.example.yaml"))
         #expect(settings.objectives.first == ObjectiveSettings(workload: GlobPattern("shop/web"), availability: 0.9995))
         #expect(settings.objectives.map(\.name) == ["shop/web", "shop/* (tier=gold)"])
         #expect(settings.probes.map(\.source) == ["http", "tcp", "command", "prometheus"])
-        settings.probes = []
-        settings.objectives = []
-        #expect(settings.policy.pools.count == 1)
-        #expect(settings.policy.canary == PolicySettings.Canary())
-        #expect(settings.policy.waivers.map(\.until) == ["2026-12-24"])
-        #expect(settings.gates.count == 10)
-        #expect(settings.hooks.count == 3)
+        #expect(settings.nodes.count == 2 && settings.policy.pools.count == 1)
+        #expect(settings.gates.count == 10 && settings.hooks.count == 3)
+        #expect(
+            settings.policy.canary == PolicySettings.Canary() && settings.policy.waivers.map(\.until) == ["2026-12-24"]
+        )
         #expect(settings.maintenance.map(\.name) == ["patches"])
-        settings.maintenance = []
-        #expect(settings.deadMachines?.perDay == 1)
-        settings.deadMachines = nil
-        settings.gates = []
-        settings.hooks = []
-        settings.switchOver = nil
-        settings.policy.pools = []
-        settings.policy.canary = nil
-        settings.policy.waivers = []
-        #expect(settings.balancer?.via == ["lb-1"])
-        settings.balancer = nil
-        settings.ssh.written = []
+        #expect(settings.deadMachines?.perDay == 1 && settings.balancer?.via == ["lb-1"])
+        (settings.nodes, settings.probes, settings.objectives, settings.gates, settings.hooks) = ([], [], [], [], [])
+        (settings.maintenance, settings.deadMachines, settings.switchOver, settings.balancer) = ([], nil, nil, nil)
+        (settings.policy.pools, settings.policy.canary, settings.policy.waivers, settings.ssh.written) = (
+            [], nil, [], []
+        )
         #expect(settings == .default)
     }
 
     @Test func `the example writes every default out`() throws {
-        let example = try #require(try Yams.compose(yaml: text("docs/evenkeel.example.yaml"))?.mapping)
+        let example = try #require(try Yams.compose(yaml: projectText("docs/evenkeel.example.yaml"))?.mapping)
         let empty = example.flatMap { key, value -> [String] in
             guard let section = value.mapping else {
                 return value.scalar?.string.isEmpty == true ? [key.string ?? ""] : []
@@ -151,9 +128,8 @@ extension Playbook {
         #expect(
             empty.sorted() == [
                 "ca", "cluster", "compose.hosts", "ecs.cluster", "ecs.endpoint", "ecs.profile", "ecs.region",
-                "kubernetes.context",
-                "kubernetes.kubeconfig", "kubernetes.nodeConditions", "orders.from",
-                "orders.key", "orders.reports", "orders.signers", "orders.site", "policy.perZone", "report.contract",
+                "kubernetes.context", "kubernetes.kubeconfig", "kubernetes.nodeConditions", "orders.from", "orders.key",
+                "orders.reports", "orders.signers", "orders.site", "policy.perZone", "report.contract",
                 "report.customer", "secrets", "ssh.config", "ssh.identity", "ssh.jump", "ssh.knownHosts", "ssh.port",
                 "ssh.sudoPasswordFile", "ssh.user", "swarm.socket", "swarm.via", "timeouts.pod",
             ]
@@ -162,10 +138,10 @@ extension Playbook {
 
     @Test(arguments: SettingsSection.allCases)
     func `every key of the settings is in the example and documented`(section: SettingsSection) throws {
-        let example = try #require(try Yams.compose(yaml: text("docs/evenkeel.example.yaml")))
+        let example = try #require(try Yams.compose(yaml: projectText("docs/evenkeel.example.yaml")))
         let found = keys(of: section.rawValue.split(separator: ".").map(String.init), in: example)
         #expect(found == Set(section.keys))
-        let reference = try text("docs/configuration.md")
+        let reference = try projectText("docs/configuration.md")
         for key in section.keys {
             let path = section.rawValue.isEmpty ? key : "\(section.rawValue).\(key)"
             #expect(reference.contains("`\(path)`"), "\(path)")
@@ -183,18 +159,18 @@ extension Playbook {
 
     @Test(arguments: PlaybookSection.allCases)
     func `every key of a playbook is documented`(section: PlaybookSection) throws {
-        let reference = try text("docs/playbook-reference.md")
+        let reference = try projectText("docs/playbook-reference.md")
         for key in section.keys { #expect(reference.contains("| `\(key)` |"), "\(section): \(key)") }
         for name in PlaybookEnvironment.names { #expect(reference.contains("| `\(name)` |")) }
     }
 
     @Test func `the example in the guide is a playbook`() throws {
-        let guide = try text("docs/playbooks.md")
+        let guide = try projectText("docs/playbooks.md")
         let example = try #require(guide.firstMatch(of: /(?s)```yaml\n(.*?)```/))
         let playbook = try Playbook.load(file: "docs/playbooks.md", text: String(example.1))
         #expect(playbook.steps(for: .firstControlPlane).count > playbook.steps(for: .worker).count)
         for script in playbook.stages.flatMap(\.steps).flatMap(\.scripts) {
-            #expect(try ShellRun(["sh", "-n"], input: script.text).code == 0)
+            #expect(try Machine().run(["sh", "-n"], input: script.text).code == 0)
         }
     }
 }

@@ -3,10 +3,6 @@ import Playbooks
 import Testing
 
 @Suite struct SiteSettingsTests {
-    private func load(_ text: String) throws -> SiteSettings {
-        try SiteSettings.load(file: "evenkeel.yaml", text: text)
-    }
-
     @Test(arguments: ["", "# nothing\n", "cluster:\n", "ssh: {}\nnodes: []\n", "policy:\n  maxOut: ~\n"])
     func `what is not given has its default`(text: String) throws {
         #expect(try load(text) == .default)
@@ -40,18 +36,13 @@ import Testing
             objectives:
               - {workload: shop/web, availability: 99.95%, window: 7d, maintenance: excluded}
               - {workload: "shop/*", availability: 99%}
+            windows: ["Sat 01:00-05:00 Asia/Seoul"]
             """
         )
-        var expected = SiteSettings(
-            cluster: "customer-a",
-            kubernetes: KubernetesSettings(kubeconfig: "admin.conf", context: "ops"),
-            nodes: [
-                NodeSettings(
-                    match: .name(GlobPattern("gpu-*")),
-                    way: NodeWay(port: 22022, user: "gpu", identity: "gpu-key", jump: [])
-                )
-            ]
-        )
+        var expected = SiteSettings(cluster: "customer-a", kubernetes: .init(kubeconfig: "admin.conf", context: "ops"))
+        let way = NodeWay(port: 22022, user: "gpu", identity: "gpu-key", jump: [])
+        expected.nodes = [NodeSettings(match: .name(GlobPattern("gpu-*")), way: way)]
+        expected.windows = [try #require(WindowSettings("Sat 01:00-05:00 Asia/Seoul"))]
         expected.ssh.user = "ops"
         expected.ssh.port = 2222
         expected.ssh.identity = "key"
@@ -84,15 +75,22 @@ import Testing
         expected.timeouts.nodeReady = .seconds(120)
         expected.timeouts.recover = .seconds(180)
         expected.objectives = [
-            ObjectiveSettings(
+            .init(
                 workload: GlobPattern("shop/web"),
                 availability: 0.9995,
-                window: .seconds(7 * 86_400),
+                window: .seconds(604_800),
                 maintenance: .excluded
             ),
             ObjectiveSettings(workload: GlobPattern("shop/*"), availability: 0.99),
         ]
         #expect(settings == expected)
+    }
+
+    @Test func `what a run does about trouble is read`() throws {
+        let keys = "maxFailures: 3, onFailure: undo, onDrift: halt, pace: eager, drainAhead: 3%, onWindowClose: pause"
+        let policy = try load("policy: {\(keys)}").policy
+        #expect(policy.maxFailures == 3 && policy.onFailure == .undo && policy.onDrift == .halt)
+        #expect(policy.pace == .eager && policy.drainAhead == .percent(3) && policy.onWindowClose == .pause)
     }
 
     @Test func `an empty canary is one node for five minutes`() throws {
@@ -112,14 +110,12 @@ import Testing
             """
         )
         let gpu = ["pool": "gpu"]
+        let seventh = NodeWay(host: "10.9.9.7", port: 2022, user: "accel", jump: ["b"])
         #expect(
-            settings.way(to: "gpu-7", labels: gpu) == NodeWay(host: "10.9.9.7", port: 2022, user: "accel", jump: ["b"])
+            settings.way(to: "gpu-7", labels: gpu) == seventh && settings.way(to: "gpu-8", labels: gpu).port == 2022
         )
-        #expect(settings.way(to: "gpu-8", labels: gpu).port == 2022)
-        #expect(
-            settings.way(to: "t", labels: ["pool": "tpu"])
-                == NodeWay(port: 3022, user: "accel", identity: "k", jump: [])
-        )
+        let direct = NodeWay(port: 3022, user: "accel", identity: "k", jump: [])
+        #expect(settings.way(to: "t", labels: ["pool": "tpu"]) == direct)
         #expect(settings.way(to: "w", labels: [:]) == NodeWay(user: "ops", jump: ["b"]))
     }
 
@@ -133,12 +129,10 @@ import Testing
         #expect(!settings.usesSudo(step: step, user: "ops"))
     }
 
-    @Test(
-        arguments: [
-            ("/etc/x", "/etc/x"), ("admin.conf", "/site/admin.conf"), ("../x", "/site/../x"),
-            ("~/.kube/c", "/home/o/.kube/c"),
-        ]
-    )
+    @Test(arguments: [
+        ("/etc/x", "/etc/x"), ("admin.conf", "/site/admin.conf"), ("../x", "/site/../x"),
+        ("~/.kube/c", "/home/o/.kube/c"),
+    ])
     func `paths start from the file's folder or from home`(path: String, whole: String) {
         #expect(SiteSettings.resolve(path, folder: "/site", home: "/home/o") == whole)
         #expect(SiteSettings.resolve(path, folder: "/site/", home: "/home/o/") == whole)
@@ -154,11 +148,11 @@ import Testing
             """
         )
         let whole = written.resolvingPaths(folder: "/site", home: "/root")
-        #expect(whole.kubernetes.kubeconfig == "/site/a")
-        #expect(whole.ssh.identity == "/site/b")
-        #expect(whole.ssh.knownHosts == "/root/c")
-        #expect(whole.ssh.config == "/site/d")
-        #expect(whole.ssh.sudoPasswordFile == "/site/e")
+        #expect(whole.kubernetes.kubeconfig == "/site/a" && whole.ssh.identity == "/site/b")
+        #expect(
+            whole.ssh.knownHosts == "/root/c" && whole.ssh.config == "/site/d"
+                && whole.ssh.sudoPasswordFile == "/site/e"
+        )
         #expect(whole.nodes.map(\.way.identity) == ["/root/f"])
         #expect(whole.gates.map(\.kind) == [.approval(file: "/site/g")])
         #expect(SiteSettings.default.resolvingPaths(folder: "/f", home: "/h").kubernetes.kubeconfig == nil)

@@ -12,10 +12,7 @@ struct WindowSettingsTests {
     ])
     func `a window is read`(text: String, days: [Int], start: Int, end: Int, zone: String) throws {
         let window = try #require(WindowSettings(text))
-        #expect(window.days == Set(days))
-        #expect(window.start == start)
-        #expect(window.end == end)
-        #expect(window.zone == zone)
+        #expect(window.days == Set(days) && window.start == start && window.end == end && window.zone == zone)
     }
 
     @Test(arguments: [
@@ -32,25 +29,13 @@ struct WindowSettingsTests {
         #expect((NamedZone.zone(name) != nil) == isClear)
     }
 
-    @Test func `the settings take windows and the failure policy, and complain with the line`() throws {
-        let settings = try SiteSettings.load(
-            file: "evenkeel.yaml",
-            text: """
-                windows: ["Sat 01:00-05:00 Asia/Seoul"]
-                policy:
-                  {maxFailures: 3, onFailure: undo, onDrift: halt, pace: eager, drainAhead: 3%, onWindowClose: pause}
-                """
-        )
-        #expect(settings.windows == [WindowSettings("Sat 01:00-05:00 Asia/Seoul")].compactMap { $0 })
-        #expect(settings.policy.maxFailures == 3)
-        #expect(settings.policy.onFailure == .undo)
-        #expect(settings.policy.onDrift == .halt)
-        #expect(settings.policy.pace == .eager)
-        #expect(settings.policy.drainAhead == .percent(3))
-        #expect(settings.policy.onWindowClose == .pause)
-        let problem = #expect(throws: YAMLProblems.self) {
-            try SiteSettings.load(file: "evenkeel.yaml", text: "windows:\n  - Satday 01:00-05:00\n")
-        }
-        #expect("\(try #require(problem))".contains("evenkeel.yaml:2"))
+    @Test func `a maintenance needs a playbook only, is called by its file, and passes windows on as they are read`()
+        throws
+    {
+        let entry = try #require(try load("maintenance: [{playbook: patches.v2.yaml}]").maintenance.first)
+        #expect(entry.name == "patches" && entry.onObstacle == .skip && !entry.isPaused && entry.windows.isEmpty)
+        let text = "maintenance: [{playbook: p.yaml, windows: [Fri-Sun 22:05-04:00 Asia/Seoul]}]"
+        let window = try #require(try load(text).maintenance.first?.windows.first)
+        #expect(window.text == "sun,fri,sat 22:05-04:00 Asia/Seoul" && WindowSettings(window.text) == window)
     }
 }
