@@ -90,7 +90,7 @@ struct ImportTests {
     /// How many lines each part may have, raised only for a reason: a feature may cost some, a copy may not.
     private static let ceilings = [
         "ClusterModel Planning": 20_400, "Rollout Execution Campaigns": 12_200, "Rehearsal Practice Scheduling": 8_700,
-        "Reliability Ports": 3_250, "Kubernetes": 12_950, "SSH NodeAccess": 10_700,
+        "Reliability Ports": 3_250, "Kubernetes": 12_950, "SSH NodeAccess": 10_000,
         "Reporting Screens Serving Records History Watching": 14_960, "Playbooks Orders EvenkeelCommands": 12_950,
         "Swarm Compose ECS": 5_200,
     ]

@@ -82,6 +82,19 @@ struct CampaignRunTests {
         #expect(await rig.journal.events.isEmpty)
     }
 
+    @Test func `no script begins if the lease was lost while its machine was reached`() async throws {
+        let (control, time) = (FakeControl(), HandTime(at: Voyage.start))
+        let shell = FakeShell { pass in
+            time.leap(.seconds(6))
+            await control.loseLease(to: "run-2")
+            try await pass.admit()
+        }
+        var rig = Rig(on: control, shell: shell)
+        rig.time = time
+        await #expect(throws: ExecutionError.leaseLost(to: "run-2")) { try await rig.process().run() }
+        #expect(await shell.performed.isEmpty)
+    }
+
     @Test func `a wave that cannot be proven says why and until when, once`() async throws {
         var rig = Rig()
         rig.judge = NoWaveHolds(reason: "budget web is spent")

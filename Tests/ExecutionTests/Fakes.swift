@@ -16,6 +16,7 @@ struct Rig {
     var steps = [PlaybookStep(name: "patch", run: "true")]
     var judge: any WaveJudge = EveryWaveHolds()
     var switchOver: SwitchOver?
+    var time = HandTime(at: Voyage.start)
 
     init(_ nodes: [String] = ["a"], on control: FakeControl = .init(), shell: FakeShell = .init(), past: [Event] = []) {
         (self.control, self.shell, journal) = (control, shell, FakeJournal(past))
@@ -28,7 +29,7 @@ struct Rig {
             control: control,
             shell: shell,
             journal: journal,
-            time: HandTime(at: Voyage.start),
+            time: time,
             judge: judge,
             switchOver: switchOver,
             report: report
@@ -128,6 +129,8 @@ actor FakeControl: ClusterControl {
         leaseHolder.map { .heldBy($0, renewed: nil) } ?? .held
     }
 
+    func loseLease(to holder: String) { leaseHolder = holder }
+
     func releaseLease(holder: String) { writes.append("release") }
 
     private func show(_ name: String, cordonedBy owner: String?) {
@@ -153,9 +156,15 @@ actor FakeShell: NodeShell {
     private let endsWhenTold: Bool
     private let hanging = AsyncStream.makeStream(of: Void.self)
     private let told = AsyncStream.makeStream(of: StepReport.Outcome.self)
+    private let beforeScript: @Sendable (StepPass) async throws -> Void
 
-    init(_ outcome: StepReport.Outcome = .done, hangingOn stuck: String? = nil, endsWhenTold: Bool = false) {
-        (self.outcome, self.stuck, self.endsWhenTold) = (outcome, stuck, endsWhenTold)
+    init(
+        _ outcome: StepReport.Outcome = .done,
+        hangingOn stuck: String? = nil,
+        endsWhenTold: Bool = false,
+        beforeScript: @escaping @Sendable (StepPass) async throws -> Void = { _ in }
+    ) {
+        (self.outcome, self.stuck, self.endsWhenTold, self.beforeScript) = (outcome, stuck, endsWhenTold, beforeScript)
     }
 
     /// Returns once the step hangs.
@@ -177,6 +186,7 @@ actor FakeShell: NodeShell {
         rebootedFrom: String?,
         pass: StepPass
     ) async throws -> StepReport {
+        try await beforeScript(pass)
         performed.append("\(node.node) \(step.name)")
         func report(_ outcome: StepReport.Outcome) -> StepReport {
             StepReport(name: step.name, outcome: outcome, failure: outcome == .failed ? "exit status 3" : nil)

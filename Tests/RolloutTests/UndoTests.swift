@@ -66,6 +66,7 @@ struct UndoTests {
     @Test func `a node that was not fit after its service gets the steps again that were taken back since`() {
         var machine = resumed(after: .undoing(node: "a", step: 1), failing: .verifying)
         #expect(machine.look() == [.step(1)])
+        #expect(resumed(failing: .verifying).rollout.nodes["a"]?.phase == .verifying, "no step was taken back")
     }
 
     @Test func `an abort takes a step back once more if the one before died on the way`() {
