@@ -176,7 +176,7 @@ let package = Package(
                 "ClusterModel", "Kubernetes", "Planning", "Ports", "Practice", "Rehearsal", "Releases", "Reporting",
                 "Rollout", "TestSupport",
             ],
-            exclude: ["Golden", "upgrades.json"],
+            exclude: ["Golden"],
             swiftSettings: strict
         ),
         tests(of: "ClusterModel"),

@@ -3,129 +3,97 @@ import Planning
 import Practice
 import Testing
 
-/// Budgets and the pods under them as strangers' clusters have them.
 struct BudgetTests {
-    private static let host = "kubernetes.io/hostname"
+    @Test(arguments: Cases.of(Budgets.cases, OperatorBudgets.cases, DefaultBudgets.cases, Partners.cases, Groups.cases))
+    func `no more pods are away than may be`(_ example: Case) throws { try example.check() }
 
-    private func trio(_ situation: inout Situation, app: String, _ spec: (_ node: String) -> JSONValue) {
-        situation.add("StatefulSet", "shop/\(app)", apiVersion: "apps/v1", ["spec": ["replicas": 3]])
-        for (number, node) in zip(0..., ["w-1", "w-2", "w-3"]) {
-            situation.addPod("shop/\(app)-\(number)", on: node, app: app, owner: ("StatefulSet", app), spec: spec(node))
+    @Test func `the default budget counts whole groups`() throws {
+        let leaders = WorkloadID(kind: "StatefulSet", namespace: "ai", name: "llm")
+        var situation = Groups.both()
+        #expect(try situation.cluster().groups(ledBy: leaders)?.healthy == 2)
+        for pod in ["llm-0", "llm-0-1", "llm-1-1"] {
+            situation = situation.with(pod, "status.conditions", [Spec.ready("False")])
+            let cluster = try situation.cluster()
+            let count = try #require(cluster.groups(ledBy: leaders))
+            #expect(count == ReplicaCount(wanted: 2, healthy: pod == "llm-1-1" ? 0 : 1, staying: 2))
+            let worker = WorkloadID(kind: "StatefulSet", namespace: "ai", name: "llm-1")
+            #expect(LiveCluster(cluster).defaultCount(of: worker) == count)
         }
+        let restarting = try Groups.both().without("llm-1").without("llm-1-1").cluster().groups(ledBy: leaders)
+        #expect(restarting?.wanted == 2 && restarting?.healthy == 1, "a group that starts anew still counts")
+    }
+}
+
+private let three = Situation(workers: 3)
+
+/// Budgets and the pods under them as strangers' clusters have them.
+private enum Budgets {
+    static func trio(_ id: String, _ spec: JSONValue = [:]) -> Situation {
+        three.statefulSet(id, replicas: 3).pods(id, on: threeWorkers, of: "StatefulSet", spec: spec)
     }
 
-    private func addBudget(
-        _ id: String,
-        _ rule: JSONValue,
-        selecting labels: [String: String],
-        labels own: [String: String] = [:],
-        to situation: inout Situation
-    ) {
-        var spec = rule
-        spec["selector"] = ["matchLabels": JSONValue(labels)]
-        situation.add(
-            "PodDisruptionBudget",
-            id,
-            apiVersion: "policy/v1",
-            metadata: ["labels": JSONValue(own)],
-            ["spec": spec]
-        )
-    }
-
-    private func situation(nodes: Int = 3) -> Situation {
-        var situation = Situation()
-        for number in 1...nodes { situation.addNode("w-\(number)") }
-        return situation
-    }
-
-    @Test func `a quorum of three that may not share a node is served one node at a time`() throws {
-        var situation = situation()
-        trio(&situation, app: "etcd") { _ in
-            let term: JSONValue = [
-                "labelSelector": ["matchExpressions": [["key": "app", "operator": "In", "values": ["etcd"]]]],
-                "topologyKey": .string(Self.host),
-            ]
-            return ["affinity": ["podAntiAffinity": ["requiredDuringSchedulingIgnoredDuringExecution": [term]]]]
+    @Cases static var cases: [Case] {
+        let fellows: JSONValue = ["matchExpressions": [Spec.requirement("app", in: ["etcd"])]]
+        let apart: JSONValue = [Spec.required: [["labelSelector": fellows, "topologyKey": .string(Label.host)]]]
+        Case("a quorum of three that may not share a node is served one node at a time")
+            .given(trio("shop/etcd", ["affinity": ["podAntiAffinity": apart]]).budget("shop/etcd", ["minAvailable": 2]))
+            .maxOut(3).waves([["w-1"], ["w-2"], ["w-3"]]).obstacles([])
+        let local = trio("shop/kafka").each(0...2) { situation, number in
+            situation.with("kafka-\(number)", "spec", adding: Spec.mounting("data-\(number)"))
+                .volume(
+                    "pv-\(number)",
+                    Spec.reached(from: [threeWorkers[number]]).and(["local": ["path": "/data"]]),
+                    mode: nil
+                )
+                .claim("shop/data-\(number)", to: "pv-\(number)")
         }
-        addBudget("shop/etcd", ["minAvailable": 2], selecting: ["app": "etcd"], to: &situation)
-        let plan = try situation.plan(.service, nodes: nil, Policy(maxOut: .count(3)))
-        #expect(plan.waves.map(\.nodes) == [["w-1"], ["w-2"], ["w-3"]])
-        #expect(plan.obstacles.isEmpty)
-    }
+        Case("a stateful set on local disks needs no waiver for each pod")
+            .given(local).maxOut(3).waves(ofSizes: [1, 1, 1]).tells(.volume, times: 3).being(.warning)
+        let led = trio("shop/pg").pod("shop/leader", on: "w-1", of: "StatefulSet/pg", app: "leader")
+        Case("a budget of the primary alone expects one pod, and raising the replicas is no way out")
+            .given(led.budget("shop/leader", ["minAvailable": 1])).obstacle().of(.impossibleBudget)
+            .saying("…wants 1 healthy of 1…").advising("let another pod of StatefulSet shop/pg take over…")
 
-    @Test func `a stateful set on local disks needs no waiver for each pod`() throws {
-        var situation = situation()
-        trio(&situation, app: "kafka") { node in
-            ["volumes": [["name": "data", "persistentVolumeClaim": ["claimName": .string("data-\(node)")]]]]
+        // Who only changes the budget or the replicas finds it spent.
+        let web = three.workload("shop/web", on: twoWorkers)
+        let tight = web.budget("shop/web", ["minAvailable": 2])
+        let raise = "raise the replicas to 3 (with an autoscaler: its minReplicas), or lower minAvailable"
+        Case("a budget that is never enough says as well which pod is broken")
+            .given(tight).obstacle().of(.impossibleBudget).saying("…ever").advising(raise)
+            .given(tight.with("web-2", "status.conditions", [Spec.ready("False")])).obstacle().of(.impossibleBudget)
+            .saying("…ever, and shop/web-2 is not Ready").advising("make its pods ready, then \(raise)")
+
+        let shares: [JSONValue] = [["maxUnavailable": 1], ["maxUnavailable": "25%"], ["minAvailable": "50%"]]
+        for rule in shares {
+            Case("a share of pods whose kind has no scale is refused for ever, with the rule that works: \(rule.text)")
+                .given(three.pods("ml/ray", on: threeWorkers, of: "RayCluster").budget("ml/ray", rule)).waves([])
+                .obstacles(only: [.uncountedBudget]).saying("…RayCluster…")
+                .advising("…with a whole number for minAvailable")
         }
-        for node in ["w-1", "w-2", "w-3"] {
-            let here: JSONValue = ["key": .string(Self.host), "operator": "In", "values": [.string(node)]]
-            let affinity: JSONValue = ["required": ["nodeSelectorTerms": [["matchExpressions": [here]]]]]
-            situation.add(
-                "PersistentVolume",
-                "pv-\(node)",
-                ["spec": ["local": ["path": "/data"], "nodeAffinity": affinity], "status": ["phase": "Bound"]]
-            )
-            situation.add(
-                "PersistentVolumeClaim",
-                "shop/data-\(node)",
-                ["spec": ["volumeName": .string("pv-\(node)")], "status": ["phase": "Bound"]]
-            )
-        }
-        let plan = try situation.plan(.service, nodes: nil, Policy(maxOut: .count(3)))
-        #expect(plan.waves.map(\.nodes.count) == [1, 1, 1])
-        #expect(plan.findings.filter { $0.rule == .volume }.map(\.severity) == [.warning, .warning, .warning])
-    }
+        let job = web.pod("shop/migrate", on: "w-3", of: "Job", app: "web").budget("shop/web", ["maxUnavailable": 1])
+        Case("a Job's pod under a budget of a share keeps all pods in place, though it has ended")
+            .given(job, job.with("migrate", "status.phase", "Succeeded")).only("w-1")
+            .obstacles([.uncountedBudget]).advising("…selects no pod of a Job…")
+            .forced(["w-1"], ["shop/web-1": "w-2"]).isRefused(where: \.isOfBudget)
+        let twice = three.pod("shop/x", on: "w-1")
+            .each(["shop/one", "shop/two"]) { $0.budget($1, ["minAvailable": 1], selecting: ["app": "x"]) }
+        Case("of two budgets that select a pod, each that lets nothing go is told at once")
+            .given(twice).only("w-1").obstacles(only: [.twoBudgets, .impossibleBudget]).blocks(["w-1", "w-1", "w-1"])
 
-    @Test func `a budget of the primary alone expects one pod, and raising the replicas is no way out`() throws {
-        var situation = situation()
-        trio(&situation, app: "pg") { _ in [:] }
-        situation.addPod("shop/leader", on: "w-1", app: "leader", owner: ("StatefulSet", "pg"))
-        addBudget("shop/leader", ["minAvailable": 1], selecting: ["app": "leader"], to: &situation)
-        let finding = try situation.plan().obstacles.first
-        #expect(finding?.rule == .impossibleBudget)
-        #expect(finding?.message.contains("wants 1 healthy of 1") == true)
-        #expect(finding?.fix.hasPrefix("let another pod of StatefulSet shop/pg take over") == true)
+        // The first pod would wait for the node, and its budget keeps the second one there for ever.
+        let pinned = three.controller("StatefulSet", "shop/x", replicas: 2)
+            .each(["shop/x-1", "shop/x-2"]) { $0.pod($1, on: "w-1", of: "StatefulSet", pinned: true) }
+        let waits = ["shop/x-1": "w-1", "shop/x-2": "w-1"]
+        Case("a waiver lets pods wait for their node only as far as their budget lets all of them leave it")
+            .given(pinned.budget("shop/x", ["minAvailable": 1])).only("w-1").waiving(.pinnedPod, ["shop/x"])
+            .takes([]).obstacles([.budgetDeadlock]).forced(["w-1"], waits, rounds: 2).isRefused()
+            .given(pinned.budget("shop/x", ["minAvailable": 0])).only("w-1").waiving(.pinnedPod, ["shop/x"])
+            .takes(["w-1"]).obstacles([]).forced(["w-1"], waits).isRefused(false)
     }
+}
 
-    /// Who only changes the budget or the replicas finds it spent.
-    @Test(arguments: [true, false])
-    func `a budget that is never enough says as well which pod is broken`(isReady: Bool) throws {
-        var situation = situation()
-        situation.addController("ReplicaSet", "shop/web", app: "web", spec: ["replicas": 2])
-        for number in 1...2 {
-            let owner = ("ReplicaSet", "web")
-            situation.addPod(
-                "shop/web-\(number)",
-                on: "w-\(number)",
-                app: "web",
-                owner: owner,
-                ready: isReady || number == 1
-            )
-        }
-        addBudget("shop/web", ["minAvailable": 2], selecting: ["app": "web"], to: &situation)
-        let finding = try #require(try situation.plan().obstacles.first)
-        #expect(finding.rule == .impossibleBudget)
-        #expect(finding.message.hasSuffix("ever" + (isReady ? "" : ", and shop/web-2 is not Ready")))
-        let fix = "raise the replicas to 3 (with an autoscaler: its minReplicas), or lower minAvailable"
-        #expect(finding.fix == (isReady ? "" : "make its pods ready, then ") + fix)
-    }
-
-    @Test(arguments: [["maxUnavailable": 1], ["maxUnavailable": "25%"], ["minAvailable": "50%"]] as [JSONValue])
-    func `a share of pods whose kind has no scale is refused for ever, with the rule that works`(rule: JSONValue) throws
-    {
-        var situation = situation()
-        for number in 1...3 {
-            situation.addPod("ml/ray-\(number)", on: "w-\(number)", app: "ray", owner: ("RayCluster", "ray"))
-        }
-        addBudget("ml/ray", rule, selecting: ["app": "ray"], to: &situation)
-        let plan = try situation.plan()
-        #expect(plan.waves.isEmpty)
-        #expect(Set(plan.obstacles.map(\.rule)) == [.uncountedBudget])
-        #expect(plan.obstacles.first?.message.contains("RayCluster") == true)
-        #expect(plan.obstacles.first?.fix.hasSuffix("with a whole number for minAvailable") == true)
-    }
-
+/// Budgets that operators make, and lift when a node is cordoned.
+private enum OperatorBudgets {
     /// Whose budget it is, and what that selects.
     static let keepers: [(name: String, labels: [String: String])] = [
         ("Longhorn", ["longhorn.io/component": "instance-manager", "longhorn.io/node": "x"]),
@@ -141,35 +109,6 @@ struct BudgetTests {
         ("Rook", ["topology-location-host": "x"]), ("Portworx", ["operator.libopenstorage.org/node-name": "x"]),
     ]
 
-    @Test(arguments: keepers)
-    func `a budget that its operator lifts is no obstacle`(name: String, labels: [String: String]) throws {
-        var situation = situation()
-        for number in 1...3 {
-            situation.addPod("db/x-\(number)", on: "w-\(number)", app: "x", owner: ("Thing", "x"), labels: labels)
-        }
-        addBudget("db/x", ["minAvailable": 3], selecting: labels, to: &situation)
-        let plan = try situation.plan(.service, nodes: nil, Policy(maxOut: .count(3)))
-        #expect(plan.waves.map(\.nodes.count) == [1, 1, 1])
-        let finding = plan.findings.first { $0.rule == .operatorBudget }
-        #expect(finding?.message.contains("belongs to \(name), which") == true)
-        #expect(plan.obstacles.isEmpty)
-    }
-
-    @Test(arguments: [true, false])
-    func `an operator that is nowhere in the cluster is missed`(isThere: Bool) throws {
-        var situation = situation()
-        let labels = ["cnpg.io/cluster": "x", "cnpg.io/instanceRole": "primary"]
-        for number in 1...2 {
-            situation.addPod("db/x-\(number)", on: "w-\(number)", app: "x", owner: ("Cluster", "x"), labels: labels)
-        }
-        let operators = isThere ? "cnpg-controller-manager" : "something-else"
-        situation.addPod("system/\(operators)-1", on: "w-3", app: "o", owner: ("ReplicaSet", operators))
-        addBudget("db/x", ["minAvailable": 2], selecting: labels, to: &situation)
-        let finding = try #require(try situation.plan().findings.first { $0.rule == .operatorBudget })
-        #expect(finding.severity == (isThere ? .note : .warning))
-        #expect(finding.message.hasSuffix("; but no pod of CloudNativePG is in the cluster") != isThere)
-    }
-
     /// Poolers, connectors, exporters, gateways, and what serves the operator itself.
     static let ordinary: [[String: String]] = [
         ["cnpg.io/poolerName": "x"], ["cnpg.io/cluster": "x", "cnpg.io/podRole": "pooler"],
@@ -181,251 +120,217 @@ struct BudgetTests {
         ["name": "x", "storage": "true"], ["kibana.k8s.elastic.co/name": "x"],
     ]
 
-    @Test(arguments: ordinary)
-    func `a budget that nobody lifts is an obstacle, whatever its vendor lifts elsewhere`(
-        labels: [String: String]
-    ) throws {
-        var situation = situation()
-        situation.addController("ReplicaSet", "db/x", app: "x")
-        situation.addPod("db/x-1", on: "w-1", app: "x", owner: ("ReplicaSet", "x"), labels: labels)
-        situation.addPod("db/y-1", on: "w-2", app: "y", owner: ("ReplicaSet", "y"))
-        addBudget("db/x", ["minAvailable": 1], selecting: labels, labels: labels, to: &situation)
-        let plan = try situation.plan()
-        #expect(plan.obstacles.map(\.rule) == [.impossibleBudget])
-        #expect(plan.nodes.sorted() == ["w-2", "w-3"])
-        // The verifier counts for itself.
-        var forced = plan
-        let move = Move(pod: PodID(namespace: "db", name: "x-1"), from: "w-1", to: "w-2")
-        forced.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move])]
-        #expect(try situation.claims(against: forced).contains { if case .budget = $0 { true } else { false } })
-    }
-
-    /// Since its 1.18.3, Rook writes an expression where a label was.
-    @Test(
-        arguments: [
-            ["matchLabels": ["app": "rook-ceph-osd"]],
-            ["matchExpressions": [["key": "app", "operator": "In", "values": ["rook-ceph-osd"]]]],
-        ] as [JSONValue]
-    )
-    func `the storage pods of a node go together, however Rook selects them`(selector: JSONValue) throws {
-        var situation = situation()
-        for number in 1...6 {
-            let node = "w-\((number + 1) / 2)"
-            situation.addPod(
-                "storage/osd-\(number)",
-                on: node,
-                app: "rook-ceph-osd",
-                owner: ("ReplicaSet", "osd-\(number)"),
-                spec: ["nodeSelector": [Self.host: .string(node)]]
-            )
-        }
-        let spec: JSONValue = ["maxUnavailable": 1, "selector": selector]
-        situation.add("PodDisruptionBudget", "storage/osd", apiVersion: "policy/v1", ["spec": spec])
-        let plan = try situation.plan()
-        #expect(plan.obstacles.isEmpty)
-        #expect(plan.nodes.count == 3)
-        #expect(try situation.claims(against: plan).isEmpty)
-    }
-
-    /// One pod of the old version and one of the new, as in the middle of a canary.
-    @Test(arguments: [("ReplicaSet", "Rollout"), ("ReplicationController", "DeploymentConfig")])
-    func `the versions of a rollout share one default budget`(part: String, whole: String) throws {
-        var situation = situation(nodes: 4)
-        let owner: JSONValue = ["kind": .string(whole), "name": "web", "uid": "x", "controller": true]
-        for (version, node) in [("old", "w-1"), ("new", "w-2")] {
-            situation.addController(part, "shop/web-\(version)", app: "web")
-            situation.change("web-\(version)") { $0["metadata", "ownerReferences"] = [owner] }
-            situation.addPod("shop/\(version)-1", on: node, app: "web", owner: (part, "web-\(version)"))
-        }
-        let plan = try situation.plan(.service, nodes: ["w-1", "w-2"], Policy(maxOut: .count(2)))
-        #expect(plan.waves.map(\.rounds) == [2])
-        #expect(plan.findings.allSatisfy { $0.rule != .singleReplica }, "one version serves while the other moves")
-        #expect(try situation.claims(against: plan).isEmpty)
-    }
-
-    /// Members of a database without a budget, and room elsewhere.
-    private func database(of kind: String, on nodes: [String], restartPolicy: String = "Always") -> Situation {
-        var situation = situation(nodes: 4)
-        let spec: JSONValue = ["restartPolicy": .string(restartPolicy)]
-        for (number, node) in zip(1..., nodes) {
-            situation.addPod("db/x-\(number)", on: node, app: "x", owner: (kind, "x"), spec: spec)
-        }
-        return situation
-    }
-
-    @Test(arguments: ["Cluster", "VitessShard", "StatefulSet"])
-    func `members of a database without a budget leave one by one, whoever makes them`(kind: String) throws {
-        let situation = database(of: kind, on: ["w-1", "w-2", "w-3"])
-        let nodes = ["w-1", "w-2"]
-        let plan = try situation.plan(.service, nodes: nodes, Policy(maxOut: .count(2)))
-        #expect(plan.waves.map(\.rounds) == [2])
-        #expect(try situation.claims(against: plan).isEmpty)
-        // The verifier counts by itself what the planner has let go at once.
-        var loose = try situation.plan(.service, nodes: nodes, Policy(maxOut: .count(2), defaultBudget: nil))
-        #expect(loose.waves.map(\.rounds) == [1])
-        loose.policy.defaultBudget = .count(1)
-        #expect(try !situation.claims(against: loose).isEmpty)
-    }
-
-    @Test func `members of a database on one node leave it in as many rounds`() throws {
-        let situation = database(of: "VitessShard", on: ["w-1", "w-1", "w-1"])
-        let plan = try situation.plan(nodes: ["w-1"])
-        #expect(plan.waves.map(\.rounds) == [3])
-        #expect(plan.obstacles.isEmpty)
-    }
-
-    @Test func `steps of a workflow are no members of anything, and leave together`() throws {
-        let situation = database(of: "Workflow", on: ["w-1", "w-1", "w-1"], restartPolicy: "Never")
-        let plan = try situation.plan(nodes: ["w-1"])
-        #expect(plan.waves.map(\.rounds) == [1])
-        #expect(try situation.claims(against: plan).isEmpty)
-    }
-
-    /// Its pooler bears the name of the cluster too, and cannot take over.
-    @Test(arguments: ["cnpg.io", "k8s.enterprisedb.io"])
-    func `a database of one instance cannot be moved by its operator`(domain: String) throws {
-        var situation = situation()
-        let name = ["\(domain)/cluster": "pg"]
-        let primary = name.merging(["\(domain)/instanceRole": "primary"]) { $1 }
-        situation.addPod("db/pg-1", on: "w-1", app: "pg", owner: ("Cluster", "pg"), labels: primary)
-        situation.addPod("db/pooler", on: "w-2", app: "pooler", owner: ("ReplicaSet", "pooler"), labels: name)
-        addBudget("db/pg", ["minAvailable": 1], selecting: primary, to: &situation)
-        let plan = try situation.plan()
-        #expect(plan.obstacles.map(\.rule) == [.impossibleBudget])
-        #expect(plan.obstacles.first?.fix.contains("second instance, or set enablePDB to false") == true)
-        #expect(plan.findings.allSatisfy { $0.rule != .unknownController })
-    }
-
-    /// An operator's budget that leaves room for one pod is nobody's but the API server's while a pod is broken.
-    @Test(arguments: [
-        ["app": "rook-ceph-mon"], ["strimzi.io/name": "c-kafka"], ["cnpg.io/instanceRole": "replica"],
-    ])
-    func `a budget that a broken pod has spent is spent, whoever made it`(labels: [String: String]) throws {
-        var situation = situation()
-        for number in 1...3 {
-            let owner = ("StatefulSet", "x-\(number)")
-            situation.addPod(
-                "db/x-\(number)",
-                on: "w-\(number)",
-                app: "x",
-                owner: owner,
-                ready: number < 3,
-                labels: labels
-            )
-        }
-        addBudget("db/x", ["minAvailable": 2], selecting: labels, to: &situation)
-        let plan = try situation.plan()
-        #expect(plan.nodes.isEmpty || plan.nodes == ["w-3"])
-        #expect(plan.obstacles.compactMap(\.node).contains("w-1"))
-        #expect(plan.obstacles.allSatisfy { $0.rule == .spentBudget || $0.rule == .unhealthyPods })
-    }
-
-    static let conditions: [(labels: [String: String], fix: String)] = [
-        (["elasticsearch.k8s.elastic.co/cluster-name": "x"], "wait until Elasticsearch is green, and plan again"),
-        (["app": "rook-ceph-mon"], "wait until all monitors of Ceph are in quorum, and plan again"),
-        (
-            ["cluster-name": "x", "critical-operation": "true"],
-            "wait until that label is gone from its pods, and plan again"
-        ),
+    static let conditions: [(labels: [String: String], end: String)] = [
+        (["elasticsearch.k8s.elastic.co/cluster-name": "x"], "Elasticsearch is green"),
+        (["app": "rook-ceph-mon"], "all monitors of Ceph are in quorum"),
+        (["cluster-name": "x", "critical-operation": "true"], "that label is gone from its pods"),
     ]
 
-    @Test(arguments: conditions)
-    func `a budget that its operator lifts for no cordon is waited for`(labels: [String: String], fix: String) throws {
-        var situation = situation()
-        for number in 1...3 {
-            let owner = ("StatefulSet", "x")
-            situation.addPod("db/x-\(number)", on: "w-\(number)", app: "x", owner: owner, labels: labels)
-        }
-        addBudget("db/x", ["minAvailable": 3], selecting: labels, to: &situation)
-        let finding = try situation.plan().obstacles.first
-        #expect(finding?.rule == .spentBudget)
-        #expect(finding?.fix == fix)
+    /// Pods with these labels, under a budget that wants all of them.
+    static func kept(_ labels: [String: String], on nodes: [String] = threeWorkers, of kind: String) -> Situation {
+        three.pods("db/x", on: nodes, of: kind, labels: labels)
+            .budget("db/x", ["minAvailable": JSONValue(nodes.count)], selecting: labels)
     }
 
-    @Test(arguments: [true, false])
-    func `a Job's pod under a budget of a share keeps all pods in place, though it has ended`(hasEnded: Bool) throws {
-        var situation = situation()
-        situation.addController("ReplicaSet", "shop/web", app: "web", spec: ["replicas": 2])
-        for number in 1...2 {
-            situation.addPod("shop/web-\(number)", on: "w-\(number)", app: "web", owner: ("ReplicaSet", "web"))
+    @Cases static var cases: [Case] {
+        for (name, labels) in keepers {
+            Case("a budget that its operator lifts is no obstacle: \(labels)")
+                .given(kept(labels, of: "Thing")).maxOut(3).waves(ofSizes: [1, 1, 1]).obstacles([])
+                .tells(.operatorBudget).saying("…belongs to \(name), which…")
         }
-        situation.addPod("shop/migrate", on: "w-3", app: "web", owner: ("Job", "migrate"))
-        if hasEnded { situation.change("migrate") { $0["status", "phase"] = "Succeeded" } }
-        addBudget("shop/web", ["maxUnavailable": 1], selecting: ["app": "web"], to: &situation)
-        let plan = try situation.plan(.service, nodes: ["w-1"])
-        #expect(plan.obstacles.map(\.rule) == [.uncountedBudget])
-        #expect(plan.obstacles.first?.fix.contains("selects no pod of a Job") == true)
-        // The verifier counts for itself.
-        let wave = Wave(
-            number: 1,
-            rounds: 1,
-            nodes: ["w-1"],
-            moves: [Move(pod: PodID(namespace: "shop", name: "web-1"), from: "w-1", to: "w-2")]
-        )
-        var forced = plan
-        forced.waves = [wave]
-        #expect(try situation.claims(against: forced).contains { if case .budget = $0 { true } else { false } })
-    }
-
-    @Test func `of two budgets that select a pod, each that lets nothing go is told at once`() throws {
-        var situation = situation()
-        situation.addPod("shop/x", on: "w-1", app: "x", owner: ("ReplicaSet", "x"))
-        for name in ["one", "two"] {
-            addBudget("shop/\(name)", ["minAvailable": 1], selecting: ["app": "x"], to: &situation)
+        let primary = kept(["cnpg.io/cluster": "x", "cnpg.io/instanceRole": "primary"], on: twoWorkers, of: "Cluster")
+        for (name, isThere) in [("cnpg-controller-manager", true), ("something-else", false)] {
+            Case("an operator that is nowhere in the cluster is missed: \(name)")
+                .given(primary.pod("system/\(name)-1", on: "w-3", app: "o")).tells(.operatorBudget)
+                .being(isThere ? .note : .warning).saying("…; but no pod of CloudNativePG is in the cluster", !isThere)
         }
-        let rules = try situation.plan(.service, nodes: ["w-1"]).obstacles.map(\.rule)
-        #expect(Set(rules) == [.twoBudgets, .impossibleBudget])
-        #expect(rules.count == 3)
-    }
+        for labels in ordinary {
+            let single = kept(labels, on: ["w-1"], of: "ReplicaSet").with("x", "metadata.labels", JSONValue(labels))
+            Case("a budget that nobody lifts is an obstacle, whatever its vendor lifts elsewhere: \(labels)")
+                .given(single.controller("ReplicaSet", "db/x").pod("db/y-1", on: "w-2"))
+                .obstacles([.impossibleBudget]).takes(inAnyOrder: ["w-2", "w-3"])
+                .forced(["w-1"], ["db/x-1": "w-2"]).isRefused(where: \.isOfBudget)
+        }
+        for (labels, end) in conditions {
+            Case("a budget that its operator lifts for no cordon is waited for: \(end)")
+                .given(kept(labels, of: "StatefulSet")).obstacle().of(.spentBudget)
+                .advising("wait until \(end), and plan again")
+        }
 
-    /// Two of its four pods stand on one node; the budget of one pod at a time bears that one of them is away.
-    @Test func `the last pod of a node waits for it where its spread leaves no other place`() throws {
-        var situation = situation()
-        situation.addController("ReplicaSet", "shop/web", app: "web", spec: ["replicas": 4])
-        let spread: JSONValue = [
-            "maxSkew": 1, "topologyKey": .string(Self.host), "whenUnsatisfiable": "DoNotSchedule",
-            "labelSelector": ["matchLabels": ["app": "web"]],
-        ]
-        for (number, node) in zip(1..., ["w-1", "w-1", "w-2", "w-3"]) {
-            situation.addPod(
-                "shop/web-\(number)",
-                on: node,
-                app: "web",
-                owner: ("ReplicaSet", "web"),
-                spec: ["topologySpreadConstraints": [spread]]
+        // Since its 1.18.3, Rook writes an expression where a label was.
+        let osds = three.each(1...6) {
+            $0.pod(
+                "storage/osd-\($1)",
+                on: "w-\(($1 + 1) / 2)",
+                of: "ReplicaSet/osd-\($1)",
+                app: "rook-ceph-osd",
+                pinned: true
             )
         }
-        let plan = try situation.plan(.service, nodes: ["w-1"])
-        #expect(plan.obstacles.isEmpty)
-        #expect(plan.waves.first?.moves.count { $0.to == "w-1" } == 1)
-        #expect(plan.findings.first { $0.rule == .topologySpread }?.message.contains("it waits for w-1") == true)
-        #expect(try situation.claims(against: plan).isEmpty)
+        .budget("storage/osd", ["maxUnavailable": 1], selecting: ["app": "rook-ceph-osd"])
+        let expression: JSONValue = ["matchExpressions": [Spec.requirement("app", in: ["rook-ceph-osd"])]]
+        Case("the storage pods of a node go together, however Rook selects them")
+            .given(osds, osds.with("osd", "spec.selector", expression)).obstacles([]).takes(count: 3)
+
+        // Its pooler bears the name of the cluster too, and cannot take over.
+        for domain in ["cnpg.io", "k8s.enterprisedb.io"] {
+            let alone = kept(
+                ["\(domain)/cluster": "x", "\(domain)/instanceRole": "primary"],
+                on: ["w-1"],
+                of: "Cluster"
+            )
+            Case("a database of one instance cannot be moved by its operator: \(domain)")
+                .given(alone.pod("db/pooler", on: "w-2", labels: ["\(domain)/cluster": "x"]))
+                .obstacles([.impossibleBudget]).advising("…second instance, or set enablePDB to false…")
+                .never(.unknownController)
+        }
+
+        // An operator's budget that leaves room for one pod is nobody's but the API server's while a pod is broken.
+        for labels in [["app": "rook-ceph-mon"], ["strimzi.io/name": "c-kafka"], ["cnpg.io/instanceRole": "replica"]] {
+            let members = three.each(1...3) {
+                $0.pod("db/x-\($1)", on: "w-\($1)", of: "StatefulSet/x-\($1)", app: "x", ready: $1 < 3, labels: labels)
+            }
+            Case("a budget that a broken pod has spent is spent, whoever made it: \(labels)")
+                .given(members.budget("db/x", ["minAvailable": 2], selecting: labels))
+                .takes(["w-3"]).obstacles(only: [.spentBudget]).obstacle(on: "w-1")
+        }
+    }
+}
+
+/// Workloads without a budget, and room elsewhere.
+private enum DefaultBudgets {
+    static func members(of kind: String, on nodes: [String], restart: JSONValue = "Always") -> Situation {
+        Situation(workers: 4).pods("db/x", on: nodes, of: kind, spec: ["restartPolicy": restart])
     }
 
-    /// The first pod would wait for the node, and its budget keeps the second one there for ever.
-    @Test(arguments: [1, 2])
-    func `a waiver lets pods wait for their node only as far as their budget lets all of them leave it`(
-        allowed: Int
-    ) throws {
-        var situation = situation()
-        for number in 1...2 {
-            let pin: JSONValue = ["nodeSelector": [Self.host: "w-1"]]
-            situation.addPod("shop/x-\(number)", on: "w-1", app: "x", owner: ("StatefulSet", "x"), spec: pin)
+    @Cases static var cases: [Case] {
+        // One pod of the old version and one of the new, as in the middle of a canary: one serves while the other moves.
+        for (part, whole) in [("ReplicaSet", "Rollout"), ("ReplicationController", "DeploymentConfig")] {
+            let canary = Situation(workers: 4).each(zip(["shop/web-old", "shop/web-new"], twoWorkers)) {
+                $0.controller(part, $1.0, app: "web", manager: "\(whole)/web")
+                    .pod("\($1.0)-1", on: $1.1, of: part, app: "web")
+            }
+            Case("the versions of a rollout share one default budget: \(whole)")
+                .given(canary).only("w-1", "w-2").maxOut(2).rounds([2]).never(.singleReplica)
         }
-        situation.addController("StatefulSet", "shop/x", app: "x", spec: ["replicas": 2])
-        addBudget("shop/x", ["minAvailable": JSONValue(2 - allowed)], selecting: ["app": "x"], to: &situation)
-        let waiver = Waiver(
-            rule: .pinnedPod,
-            subject: "shop/x",
-            reason: "agreed",
-            expires: Instant(milliseconds: 1_000)
-        )
-        let plan = try situation.plan(.service, nodes: ["w-1"], Policy(waivers: [waiver]))
-        #expect(plan.nodes == (allowed == 2 ? ["w-1"] : []))
-        #expect(plan.obstacles.map(\.rule) == (allowed == 2 ? [] : [.budgetDeadlock]))
-        var forced = plan
-        let moves = (1...2).map { Move(pod: PodID(namespace: "shop", name: "x-\($0)"), from: "w-1", to: "w-1") }
-        forced.waves = [Wave(number: 1, rounds: 3 - allowed, nodes: ["w-1"], moves: moves)]
-        #expect(try situation.claims(against: forced).isEmpty == (allowed == 2))
+        for kind in ["Cluster", "VitessShard", "StatefulSet"] {
+            Case("members of a database without a budget leave one by one, whoever makes them: \(kind)")
+                .given(members(of: kind, on: threeWorkers)).only("w-1", "w-2").maxOut(2).rounds([2])
+                .given(members(of: kind, on: threeWorkers)).only("w-1", "w-2").maxOut(2).defaultBudget(nil).rounds([1])
+                .forged { $0.policy.defaultBudget = .count(1) }.isRefused()
+        }
+        Case("members of a database on one node leave it in as many rounds")
+            .given(members(of: "VitessShard", on: ["w-1", "w-1", "w-1"])).only("w-1").rounds([3]).obstacles([])
+        Case("steps of a workflow are no members of anything, and leave together")
+            .given(members(of: "Workflow", on: ["w-1", "w-1", "w-1"], restart: "Never")).only("w-1").rounds([1])
+    }
+}
+
+/// Single pods of several workloads that stand behind one Service, or belong to one object of an operator.
+private enum Partners {
+    /// The workloads `shop/keeper-a`, `-b` and `-c` behind one Service, each pod on a node of its own.
+    static func quorum(of kind: String = "StatefulSet", pinned: Bool = false) -> Situation {
+        three.service("shop/keeper").each(zip(["a", "b", "c"], threeWorkers)) { situation, member in
+            let (id, labels) = ("shop/keeper-\(member.0)", ["member": member.0])
+            return situation.object(kind, id, api: "apps/v1", ["spec": ["replicas": 1]])
+                .pod("\(id)-0", on: member.1, of: kind, app: "keeper", pinned: pinned, labels: labels)
+        }
+    }
+
+    /// As Crunchy's operator runs a database, and Rook the managers of Ceph.
+    ///
+    /// - Parameter apps: what each of the three workloads runs.
+    static func system(of apps: [String], keeping least: JSONValue, pinned: Bool = false) -> Situation {
+        let labels = ["cluster": "pg"]
+        return three.budget("shop/pg", ["minAvailable": least], selecting: labels).each(0...2) { situation, number in
+            let (id, app, node) = ("shop/pg-\(number + 1)", apps[number], threeWorkers[number])
+            let spec = pinned ? Spec.pinned(to: node) : [:]
+            return situation.controller("StatefulSet", id, app: app, manager: "PostgresCluster/pg", template: spec)
+                .pod("\(id)-0", on: node, of: "StatefulSet", app: app, labels: labels, spec: spec)
+        }
+    }
+
+    /// Two workloads of one manager, whose pods may run on their own nodes only.
+    static func pair(_ kind: String, _ names: [String], manager: String) -> Situation {
+        Situation(workers: 2).each(zip(names, twoWorkers)) {
+            $0.controller(kind, "shop/\($1.0)", app: "store", manager: manager)
+                .pod("shop/\($1.0)-0", on: $1.1, of: kind, app: "store", pinned: true)
+        }
+    }
+
+    @Cases static var cases: [Case] {
+        let overlapping = quorum().with("keeper", "spec.selector", ["left": "yes"])
+            .service("shop/other", ["selector": ["right": "yes"]])
+            .each([("a", "left"), ("b", "left"), ("b", "right"), ("c", "right")]) {
+                $0.with("keeper-\($1.0)-0", "metadata.labels.\($1.1)", "yes")
+            }
+        let oneDisk = quorum().claim("shop/data", to: "disk", mode: "ReadWriteOnce")
+            .each(["keeper-a-0", "keeper-b-0"]) { $0.with($1, "spec", adding: Spec.mounting("data")) }
+        let guarded = quorum().budget("shop/a", ["maxUnavailable": 1], selecting: ["member": "a"])
+        let partners: [(which: String, situation: Situation, names: [String])] = [
+            ("all that there is behind a Service", quorum(), ["a", "b", "c"]),
+            ("none beside a workload that can lose a pod", quorum().with("keeper-a", "spec.replicas", 2), []),
+            ("none that nothing selects", quorum().with("keeper", "spec.selector", [:]), []),
+            ("those of Services that overlap", overlapping, ["a", "b", "c"]),
+            ("not one with a budget of its own", guarded, ["b", "c"]),
+            ("not one that can only leave with another", oneDisk, ["a", "c"]),
+        ]
+        let last = WorkloadID(kind: "StatefulSet", namespace: "shop", name: "keeper-c")
+        for (which, situation, names) in partners {
+            Case("workloads of one pod share a default budget: \(which)")
+                .given(situation)
+                .inCluster { $0.partners[last, default: []].map(\.name) == names.map { "keeper-\($0)" } }
+        }
+        Case("single pods without an identity are no quorum, though they share a Service")
+            .given(quorum(of: "ReplicaSet")).inCluster { $0.partners.isEmpty }
+            .given(quorum(of: "ReplicaSet").with("keeper-a-0", "status.conditions", [Spec.ready("False")]))
+            .only("w-2", "w-3").takes(count: 2)
+        // PD: as TiDB's operator makes its members.
+        Case("a quorum of single pods never leaves at once, also where each has an unknown controller")
+            .given(quorum(), quorum(of: "PD")).maxOut(3).takes(count: 3).inEachWave { $0.moves.count <= $0.rounds }
+            .given(quorum(pinned: true)).maxOut(3).waves(ofSizes: [1, 1, 1])
+
+        Case("a member of a system is not missed while its budget keeps others in place")
+            .given(system(of: ["pg", "pg", "pg"], keeping: 1)).takes(count: 3).never(.singleReplica)
+        Case("single pods are missed if all may leave at once, or if they do different work")
+            .given(system(of: ["pg", "pg", "pg"], keeping: 0), system(of: ["pg", "pooler", "backup"], keeping: 1))
+            .tells(.singleReplica, times: 3)
+        // As the monitors of Ceph do, which Rook ties to their nodes.
+        for least in [1, 0] {
+            Case("a member that waits for its node is away, and down only if all may be: \(least) must stay")
+                .given(system(of: ["mon", "mon", "mon"], keeping: JSONValue(least), pinned: true)).takes(count: 3)
+                .tells(.pinnedPod, times: 3).each { ($0.outage != nil) == (least == 0) }
+        }
+        // As the leaders and followers of a Redis cluster, and the monitors of Ceph.
+        for kind in ["StatefulSet", "Deployment"] {
+            Case("workloads of one object of an operator are never down together: \(kind)")
+                .given(pair(kind, ["leader", "follower"], manager: "Store/one")).maxOut(2).waves(ofSizes: [1, 1])
+        }
+        Case("whoever installs things for somebody makes no system of them")
+            .given(pair("StatefulSet", ["mail", "wiki"], manager: "HelmRelease/one")).maxOut(2).waves(ofSizes: [2])
+    }
+}
+
+/// A LeaderWorkerSet of two groups, `ai/llm-0` and `ai/llm-1`, of a leader and a worker each, on four of five nodes.
+private enum Groups {
+    static func both(pinned: Bool = false) -> Situation {
+        Situation(workers: 5).controller("StatefulSet", "ai/llm", replicas: 2).each(0...1) { situation, group in
+            let labels = [
+                "leaderworkerset.sigs.k8s.io/name": "llm", "leaderworkerset.sigs.k8s.io/group-index": "\(group)",
+            ]
+            let (id, kind) = ("ai/llm-\(group)", "StatefulSet")
+            return situation.controller(kind, id, app: "llm")
+                .pod(id, on: "w-\(2 * group + 1)", of: kind, pinned: pinned, labels: labels)
+                .pod("\(id)-1", on: "w-\(2 * group + 2)", of: kind, app: "llm", pinned: pinned, labels: labels)
+        }
+    }
+
+    @Cases static var cases: [Case] {
+        Case("two groups are never down at once")
+            .given(both()).maxOut(4).takes(count: 5).inEachWave { $0.moves.count <= $0.rounds }
+            .holds { $0.waves.contains { $0.moves.count > 1 } }
+            .given(both(pinned: true)).maxOut(4).takes(count: 5).inEachWave { $0.moves.count < 2 }
+        Case("a percentage is one of the groups, not of their pods")
+            .given(both()).maxOut(4).defaultBudget(.percent(50)).inEachWave { $0.moves.count <= $0.rounds }
     }
 }

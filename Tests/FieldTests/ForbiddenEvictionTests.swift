@@ -3,15 +3,65 @@ import Planning
 import Practice
 import Testing
 
-/// What people write on their pods and objects, and what a drain has to know of it.
+@testable import Kubernetes
+
 struct ForbiddenEvictionTests {
-    private func situation(_ build: (inout Situation) -> Void) -> Situation {
-        var situation = Situation()
-        for number in 1...3 { situation.addNode("w-\(number)") }
-        build(&situation)
-        return situation
+    @Test(arguments: Cases.of(Wishes.cases, Returns.cases, Shutdowns.cases))
+    func `a pod stays that must not leave, or would not come back`(_ example: Case) throws { try example.check() }
+
+    /// Who has cordoned the node, which run asks, and whether the pod holds the node.
+    static let cordons: [(owner: String, run: String?, holds: Bool)] = [
+        ("run-1", "run-1", false), ("run-1", nil, true), ("kim@bastion", "run-1", true), ("kim@bastion", nil, true),
+    ]
+
+    @Test(arguments: cordons)
+    func `a pod that does not end holds a node that others have cordoned`(
+        owner: String,
+        run: String?,
+        holds: Bool
+    ) throws {
+        let situation = Shutdowns.stuck(for: 20).cordoned(by: owner)
+        let waiver = Waiver(
+            rule: .foreignCordon,
+            subject: "w-1",
+            reason: "agreed",
+            expires: situation.now + .seconds(3600)
+        )
+        let (cluster, policy, now) = (try situation.cluster(), Policy(waivers: [waiver]), situation.now)
+        let campaign = Campaign(purpose: .service, nodeNames: ["w-1"])
+        var plan = CampaignPlanner(cluster: cluster, policy: policy, campaign: campaign, createdAt: now, run: run)
+            .plan()
+        #expect(plan.nodes == (holds ? [] : ["w-1"]))
+        plan.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [])]
+        let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign, run: run)
+        #expect(verifier.brokenClaims(of: plan).isEmpty != holds)
     }
 
+    @Test func `its own cordon is no obstacle to a run`() throws {
+        let cluster = try Situation(workers: 2).cordoned(by: "kim@bastion").cluster()
+        let (campaign, now, run) = (Campaign(purpose: .service), Instant(milliseconds: 0), "kim@bastion")
+        let planner = CampaignPlanner(cluster: cluster, policy: Policy(), campaign: campaign, createdAt: now, run: run)
+        #expect(planner.plan().obstacles.isEmpty)
+    }
+}
+
+private let three = Situation(workers: 3)
+
+extension Situation {
+    /// `w-1` is cordoned by Evenkeel.
+    fileprivate func cordoned(by owner: String) -> Situation {
+        with("w-1", "metadata.annotations", [Node.cordonOwnerAnnotation: .string(owner)])
+            .with("w-1", "spec.unschedulable", true)
+    }
+
+    /// Somebody needs the node, or that of the pod, for a time.
+    fileprivate func holding(_ name: String, until end: String) -> Situation {
+        with(name, "metadata.annotations", [Hold.annotation: .string(end)])
+    }
+}
+
+/// What people write on their pods and nodes.
+private enum Wishes {
     /// An annotation, its value, the kind of the pod's controller, and what the plan makes of it.
     static let annotations: [(key: String, value: String, kind: String, severity: Finding.Severity?)] = [
         ("karpenter.sh/do-not-disrupt", "true", "ReplicaSet", .obstacle),
@@ -22,251 +72,199 @@ struct ForbiddenEvictionTests {
         ("cluster-autoscaler.kubernetes.io/safe-to-evict", "true", "Job", nil),
     ]
 
-    @Test(arguments: annotations)
-    func `an annotation that forbids an eviction is heeded`(
-        key: String,
-        value: String,
-        kind: String,
-        severity: Finding.Severity?
-    ) throws {
-        let situation = situation {
-            $0.addPod("ml/x-1", on: "w-1", app: "x", owner: (kind, "x"), annotations: [key: value])
+    /// Plans are made at the very beginning of 1970.
+    static let ends: [(text: String, holds: Bool)] = [
+        ("1970-01-02 month-end run, Kim", true), ("1970-01-01T00:30Z", true), ("1969-12-31T23:59:00Z", false),
+        ("1969-12-30 over", false), ("until Kim is done", true),
+    ]
+
+    @Cases static var cases: [Case] {
+        for (key, value, kind, severity) in annotations {
+            Case("an annotation that forbids an eviction is heeded: \(key)=\(value) in a \(kind)")
+                .given(three.pod("ml/x-1", on: "w-1", of: kind, annotations: [key: value])).only("w-1")
+                .takes(severity == .obstacle ? [] : ["w-1"])
+                .tells(.evictionForbidden, times: severity == nil ? 0 : 1).each { $0.severity == severity }
         }
-        let plan = try situation.plan(nodes: ["w-1"])
-        #expect(plan.findings.first { $0.rule == .evictionForbidden }?.severity == severity)
-        #expect(plan.nodes.isEmpty == (severity == .obstacle))
+        // Its next pod has another name, and the same annotation.
+        let vetoed = three.pod("shop/web-1", on: "w-1", annotations: ["karpenter.sh/do-not-disrupt": "true"])
+        Case("the waiver that is proposed names the workload").given(vetoed).obstacle().waivable(as: "shop/web")
+        for subject in ["shop/web", "shop/web-1", "w-1"] {
+            Case("a waiver may name the workload, the pod or the node: \(subject)")
+                .given(vetoed).waiving(.evictionForbidden, [subject]).takes(count: 3)
+        }
+
+        let free = three.workload("shop/x", on: ["w-1"])
+        for (end, holds) in ends {
+            let (node, pod) = (free.holding("w-1", until: end), free.holding("x-1", until: end))
+            Case("a node that somebody needs stays in service until then, and the proof says so too: \(end)")
+                .given(node, pod).obstacles(holds ? [.foreignWork] : []).on("w-1")
+                .takes(inAnyOrder: holds ? ["w-2", "w-3"] : threeWorkers)
+                .given(free).shown(on: node).isRefused(holds).shown(on: pod).isRefused(holds)
+        }
+        let wanted = free.holding("w-1", until: "1969-12-30").each([("y-1", "1970-01-03"), ("y-2", "1969-12-29")]) {
+            $0.pod("shop/\($1.0)", on: "w-1", of: "ReplicaSet/x").holding($1.0, until: $1.1)
+        }
+        Case("of two wishes the longer one counts").given(wanted).obstacle(saying: "…1970-01-04…").of(.foreignWork)
+        let taint: JSONValue = ["key": "DeletionCandidateOfClusterAutoscaler", "effect": "PreferNoSchedule"]
+        Case("a node that an autoscaler may delete later is held too")
+            .given(Situation(workers: 2).holding("w-1", until: "1970-01-03").with("w-1", "spec.taints", [taint]))
+            .takes(["w-2"])
+        // Left by a run that was given up, or by `evenkeel cordon`: a new run would only wait for it.
+        Case("a node that somebody has cordoned by Evenkeel is theirs, and the command that gives it back is named")
+            .given(Situation(workers: 2).cordoned(by: "kim@bastion")).obstacle().on("w-1")
+            .saying("w-1 was cordoned by kim@bastion")
+            .advising("…`evenkeel uncordon w-1 --owner kim@bastion`…").advising("…run…", false)
+    }
+}
+
+/// Pods that would not come back, or would come back to where they were.
+private enum Returns {
+    static func single(_ kind: String, template: JSONValue = [:], status: JSONValue = [:]) -> Situation {
+        three.controller(kind, "shop/x", template: template, status: status)
+            .pod("shop/x-1", on: "w-1", of: kind, spec: template)
     }
 
-    @Test(arguments: ["OrderedReady", "Parallel"])
-    func `a stateful set that makes pods in their order makes none after a broken one`(policy: String) throws {
-        let situation = situation {
-            $0.addController(
-                "StatefulSet",
-                "db/x",
-                app: "x",
-                spec: ["replicas": 3, "podManagementPolicy": .string(policy)]
-            )
-            for number in 0...2 {
-                let owner = ("StatefulSet", "x")
-                $0.addPod("db/x-\(number)", on: "w-\(number + 1)", app: "x", owner: owner, ready: number != 1)
-            }
-        }
-        let plan = try situation.plan(.service, Policy(defaultBudget: .count(2)))
-        #expect(plan.obstacles.compactMap(\.node) == (policy == "Parallel" ? [] : ["w-3"]))
-        let fix = "wait until db/x-1 is Ready; repair it if it does not get there"
-        #expect(plan.obstacles.allSatisfy { $0.fix == fix })
+    static func failing(_ kind: String, _ status: JSONValue) -> Situation {
+        single(kind, status: ["conditions": [["type": "ReplicaFailure", "status": status, "reason": "FailedCreate"]]])
+    }
+
+    /// Work for the scheduler `volcano`, a website that asks for none, and a program that may be this scheduler.
+    static func scheduled(beside program: String, ready: Bool) -> Situation {
+        three.workload("batch/train", on: ["w-1"], of: "StatefulSet").with("train-0", "spec.schedulerName", "volcano")
+            .workload("shop/web", on: ["w-2"], of: "StatefulSet")
+            .controller("StatefulSet", "system/\(program)", app: "scheduler")
+            .pod("system/\(program)-0", on: "w-3", of: "StatefulSet", app: "scheduler", ready: ready)
     }
 
     /// The first pod of three is told to end, on a machine that may be dead.
-    private func situation(endingOn state: String, lastReport: String) -> Situation {
-        situation { situation in
-            let ready: JSONValue = [
-                "type": "Ready", "status": .string(state), "lastHeartbeatTime": .string(lastReport),
-            ]
-            situation.addNode("w-0", status: ["conditions": [ready]])
-            situation.addController("StatefulSet", "db/x", app: "x", spec: ["replicas": 3])
-            for number in 0...2 {
-                let owner = ("StatefulSet", "x")
-                situation.addPod("db/x-\(number)", on: "w-\(number)", app: "x", owner: owner, ready: number > 0)
-            }
-            situation.change("x-0") { $0["metadata", "deletionTimestamp"] = "2026-11-23T12:00:00Z" }
-        }
+    static func ending(on state: String, lastReport: JSONValue) -> Situation {
+        three.nodes(["w-0"], status: ["conditions": [Spec.ready(state).and(["lastHeartbeatTime": lastReport])]])
+            .controller("StatefulSet", "db/x", replicas: 3)
+            .pods("db/x", on: ["w-0", "w-1", "w-2"], of: "StatefulSet", broken: 0)
+            .with("x-0", "metadata.deletionTimestamp", Shutdowns.noon).changed { $0.now = Shutdowns.afterNoon(60) }
     }
 
-    @Test(
-        arguments: [
+    @Cases static var cases: [Case] {
+        for kind in ["ReplicaSet", "ReplicationController"] {
+            Case("a controller that cannot make pods keeps those that it has: \(kind)")
+                .given(failing(kind, "True")).only("w-1").obstacles([.evictionForbidden])
+                .saying("…cannot make pods at present (FailedCreate)…")
+                .given(failing(kind, "False")).only("w-1").obstacles([])
+        }
+        let named: JSONValue = ["nodeName": "w-1"]
+        Case("a template with a node's name passes by every cordon")
+            .given(single("ReplicaSet", template: named), single("StatefulSet", template: named)).only("w-1")
+            .obstacles([.evictionForbidden]).saying("…spec.nodeName…")
+            .given(single("ReplicaSet"), single("StatefulSet")).only("w-1").obstacles([])
+        let two = single("ReplicaSet", template: named).workload("shop/y", on: ["w-1"], spec: named)
+        Case("who answers for one workload has not answered for the next one with the same trouble")
+            .given(two).only("w-1").takes([]).blocks(["w-1"]).waivable(as: "shop/x")
+            .given(two).only("w-1").waiving(.evictionForbidden, ["shop/x"]).takes([]).blocks(["w-1"])
+            .waivable(as: "shop/y")
+            .given(two).only("w-1").waiving(.evictionForbidden, ["shop/x", "shop/y"]).takes(["w-1"]).obstacles([])
+
+        let set = three.controller("StatefulSet", "db/x", replicas: 3)
+            .pods("db/x", on: threeWorkers, of: "StatefulSet", broken: 1)
+        Case("a stateful set that makes pods in their order makes none after a broken one")
+            .given(set.with("x", "spec.podManagementPolicy", "OrderedReady")).defaultBudget(.count(2)).blocks(["w-3"])
+            .advising("wait until db/x-1 is Ready; repair it if it does not get there")
+            .given(set.with("x", "spec.podManagementPolicy", "Parallel")).defaultBudget(.count(2)).obstacles([])
+        let machines: [(state: String, lastReport: JSONValue, clue: String?)] = [
             ("Unknown", "2026-11-23T12:01:00Z", "kubectl delete node w-0"),
             ("True", "2026-11-23T13:00:00Z", "find out why db/x-0 does not end on w-0"),
             ("True", "2026-11-23T12:01:00Z", nil),
-        ] as [(String, String, String?)]
-    )
-    func `a stateful set makes no pods after one that does not end`(
-        state: String,
-        lastReport: String,
-        clue: String?
-    ) throws {
-        var situation = situation(endingOn: state, lastReport: lastReport)
-        situation.now = try #require(Instant(text: "2026-11-23T13:00:00Z"))
-        let policy = Policy(defaultBudget: .count(2))
-        let plan = try situation.plan(.service, nodes: ["w-1", "w-2"], policy)
-        #expect(plan.nodes.isEmpty == (clue != nil))
-        #expect(plan.obstacles.allSatisfy { $0.rule == .evictionForbidden && $0.fix.contains(clue ?? "-") })
-        var forced = plan
-        let move = Move(pod: PodID(namespace: "db", name: "x-2"), from: "w-2", to: "w-3")
-        forced.waves = [Wave(number: 1, rounds: 1, nodes: ["w-2"], moves: [move])]
-        let isRefused = try situation.claims(against: forced).contains { "\($0)".contains("before db/x-0 is Ready") }
-        #expect(isRefused == (clue != nil))
-    }
+        ]
+        for (state, lastReport, clue) in machines {
+            Case("a stateful set makes no pods after one that does not end: \(clue ?? "it may still end")")
+                .given(ending(on: state, lastReport: lastReport)).only("w-1", "w-2").defaultBudget(.count(2))
+                .takes(count: clue == nil ? 2 : 0).obstacles(only: clue == nil ? [] : [.evictionForbidden])
+                .advising("…\(clue ?? "")…").forced(["w-2"], ["db/x-2": "w-3"])
+                .isRefused(clue != nil, where: { "\($0)".contains("before db/x-0 is Ready") })
+        }
 
-    @Test func `a pod that may take longer to end than a drain is given holds its node`() throws {
-        let situation = situation {
-            $0.addPod(
-                "game/x-1",
-                on: "w-1",
-                app: "x",
-                owner: ("StatefulSet", "x"),
-                spec: ["terminationGracePeriodSeconds": 7200]
+        for program in ["volcano", "volcano-scheduler", "release-volcano-scheduler"] {
+            Case("nothing moves whose own scheduler is not at work: \(program)")
+                .given(scheduled(beside: program, ready: false)).only("w-1", "w-2").takes(["w-2"])
+                .blocks(["w-1"]).saying("…no new pod gets a node at present…")
+        }
+        Case("a scheduler at work, or another program of its name, holds nothing back")
+            .given(
+                scheduled(beside: "volcano-scheduler", ready: true),
+                scheduled(beside: "volcano-admission", ready: false)
             )
-        }
-        let finding = try situation.plan(nodes: ["w-1"]).obstacles.first
-        #expect(finding?.rule == .slowShutdown)
-        #expect(finding?.message == "game/x-1 may take 2 h to end, and a drain is given 30 min")
-        let waiver = Waiver(
-            rule: .slowShutdown,
-            subject: "game/x",
-            reason: "it ends sooner",
-            expires: Instant(milliseconds: 1_000)
-        )
-        #expect(try situation.plan(.service, nodes: ["w-1"], Policy(waivers: [waiver])).nodes == ["w-1"])
+            .only("w-1", "w-2").obstacles([])
+    }
+}
+
+/// Pods that may take long to end, or have been told to end and are still there.
+private enum Shutdowns {
+    static let noon: JSONValue = "2026-11-23T12:00:00Z"
+
+    static func afterNoon(_ minutes: Int) -> Instant {
+        Instant(milliseconds: 1_795_435_200_000) + .seconds(60 * minutes)
     }
 
-    /// RabbitMQ's operator gives its brokers a week, and they mostly need seconds.
-    @Test(arguments: [604_800, 86_399]) func `a pod that is never to be killed does not hold its node`(
-        grace: Int
-    ) throws {
-        let situation = situation {
-            let spec: JSONValue = ["terminationGracePeriodSeconds": .integer(Int64(grace))]
-            $0.addPod("mq/rabbit-0", on: "w-1", app: "rabbit", owner: ("StatefulSet", "rabbit"), spec: spec)
-        }
-        let plan = try situation.plan(nodes: ["w-1"])
-        #expect(plan.nodes == (grace == 604_800 ? ["w-1"] : []))
-        let severity = plan.findings.first { $0.rule == .slowShutdown }?.severity
-        #expect(severity == (grace == 604_800 ? .warning : .obstacle))
+    /// A pod on `w-1` whose grace was over at noon, so many minutes ago.
+    static func stuck(
+        for minutes: Int,
+        finalizers: JSONValue = [],
+        lastReport: JSONValue = "2026-11-23T13:00:00Z"
+    ) -> Situation {
+        Situation()
+            .nodes(twoWorkers, status: ["conditions": [Spec.ready("True").and(["lastHeartbeatTime": lastReport])]])
+            .pod("shop/report-0", on: "w-1", of: "StatefulSet")
+            .with("report-0", "metadata", adding: ["deletionTimestamp": noon, "finalizers": finalizers])
+            .changed { $0.now = afterNoon(minutes) }
     }
 
-    /// The router of OpenShift has an hour for its last connections, and mostly needs seconds.
-    @Test func `a pod that is replaced while it ends does not hold its node, however long it may take`() throws {
-        let situation = situation {
-            let spec: JSONValue = ["terminationGracePeriodSeconds": 3600]
-            $0.addPod("ingress/router-1", on: "w-1", app: "router", owner: ("ReplicaSet", "router"), spec: spec)
-        }
-        let plan = try situation.plan(nodes: ["w-1"])
-        #expect(plan.nodes == ["w-1"])
-        let finding = plan.findings.first { $0.rule == .slowShutdown }
-        #expect(finding?.severity == .warning)
-        #expect(finding?.message.hasSuffix("the drain of w-1 fails if it takes longer than 30 min") == true)
+    static func slow(_ kind: String, grace: Int) -> Situation {
+        three.pod("game/x-1", on: "w-1", of: kind, spec: Spec.grace(grace))
     }
 
-    /// A StatefulSet makes the next pod once the old one is gone, and a ReplicaSet at once.
-    @Test(arguments: [("StatefulSet", 1, true), ("StatefulSet", 2, false), ("ReplicaSet", 1, false)])
-    func `pods that wait for each other's end may take longer together than a drain is given`(
-        kind: String,
-        allowed: Int,
-        isLong: Bool
-    ) throws {
-        let situation = situation {
-            $0.addController(kind, "game/x", app: "x", spec: ["replicas": 2])
-            for number in 0...1 {
-                let spec: JSONValue = ["terminationGracePeriodSeconds": 1200]
-                $0.addPod("game/x-\(number)", on: "w-1", app: "x", owner: (kind, "x"), spec: spec)
+    @Cases static var cases: [Case] {
+        Case("a pod that may take longer to end than a drain is given holds its node")
+            .given(slow("StatefulSet", grace: 7200)).only("w-1").obstacle().of(.slowShutdown)
+            .saying("game/x-1 may take 2 h to end, and a drain is given 30 min")
+            .given(slow("StatefulSet", grace: 7200)).only("w-1").waiving(.slowShutdown, ["game/x"]).takes(["w-1"])
+        // RabbitMQ's operator gives its brokers a week, and they mostly need seconds.
+        Case("a pod that is never to be killed does not hold its node")
+            .given(slow("StatefulSet", grace: 604_800)).only("w-1").takes(["w-1"]).tells(.slowShutdown).being(.warning)
+            .given(slow("StatefulSet", grace: 86_399)).only("w-1").takes([]).tells(.slowShutdown).being(.obstacle)
+        // The router of OpenShift has an hour for its last connections, and mostly needs seconds.
+        Case("a pod that is replaced while it ends does not hold its node, however long it may take")
+            .given(slow("ReplicaSet", grace: 3600)).only("w-1").takes(["w-1"]).tells(.slowShutdown).being(.warning)
+            .saying("…the drain of w-1 fails if it takes longer than 30 min")
+        // A StatefulSet makes the next pod once the old one is gone, and a ReplicaSet at once.
+        for (kind, allowed, isLong) in [("StatefulSet", 1, true), ("StatefulSet", 2, false), ("ReplicaSet", 1, false)] {
+            let pair = three.controller(kind, "game/x", replicas: 2)
+                .pods("game/x", on: ["w-1", "w-1"], of: kind, spec: Spec.grace(1200))
+            Case("pods that wait for each other's end may take too long together: \(allowed) of a \(kind) at a time")
+                .given(pair).only("w-1").defaultBudget(.count(allowed))
+                .obstacles(isLong ? [.slowShutdown] : []).saying("…may take 40 min to end…")
+        }
+
+        let clues: [(finalizers: JSONValue, clue: String)] = [
+            ([], "kubectl -n shop delete pod report-0 --force"), (["example.com/hold"], "example.com/hold"),
+        ]
+        for (finalizers, clue) in clues {
+            Case("a pod that does not end holds its node, and what helps is said: \(clue)")
+                .given(stuck(for: 20, finalizers: finalizers)).obstacle().of(.slowShutdown).on("w-1")
+                .saying("…should have ended 20 min ago…").advising("…\(clue)…")
+        }
+        Case("a pod that is still ending holds nobody, and the proof fails once it is late")
+            .given(stuck(for: 2)).takes(inAnyOrder: twoWorkers)
+            .then { outcome in
+                let claims = try outcome.situation.verifier(of: outcome.plan)
+                    .brokenClaims(of: outcome.plan, at: afterNoon(22))
+                outcome.expect(
+                    "\(claims)",
+                    claims.map { "\($0)".contains("shop/report-0 should have ended long ago") },
+                    [true]
+                )
             }
-        }
-        let plan = try situation.plan(.service, nodes: ["w-1"], Policy(defaultBudget: .count(allowed)))
-        #expect(plan.obstacles.map(\.rule) == (isLong ? [.slowShutdown] : []))
-        #expect(plan.obstacles.allSatisfy { $0.message.contains("may take 40 min to end") })
-    }
-
-    @Test func `a job that is waited for asks no budget, and one that is never to be moved holds its node`() throws {
-        let situation = situation {
-            $0.addPod("ml/x-1", on: "w-1", app: "x", owner: ("Job", "x"))
-            let spec: JSONValue = ["minAvailable": 1, "selector": ["matchLabels": ["app": "x"]]]
-            $0.add("PodDisruptionBudget", "ml/x", apiVersion: "policy/v1", ["spec": spec])
-        }
-        func rules(_ jobs: JobPolicy) throws -> [Finding.Rule] {
-            try situation.plan(.service, nodes: ["w-1"], Policy(jobs: jobs)).obstacles.map(\.rule)
-        }
-        #expect(try rules(.evict) == [.impossibleBudget])
-        #expect(try rules(.wait(upTo: .seconds(600))) == [])
-        #expect(try rules(.never) == [.jobRunning])
-    }
-
-    /// The kind of a pod's controller, its `restartPolicy`, and whether its work has an end.
-    static let work: [(kind: String?, policy: String, isBatch: Bool)] = [
-        ("Workflow", "Never", true), ("TaskRun", "OnFailure", true), ("Pod", "Never", true), (nil, "Never", true),
-        ("Workflow", "Always", false), (nil, "Always", false), ("Job", "Never", true),
-        // They serve for as long as they are let.
-        ("VirtualMachineInstance", "Never", false), ("ShareManager", "Never", false),
-        ("AutoscalingListener", "Never", false), ("KafkaCluster", "Never", false), ("CouchbaseCluster", "Never", false),
-    ]
-
-    @Test(arguments: work)
-    func `work that has an end holds its node where Jobs are never to be evicted`(
-        kind: String?,
-        policy: String,
-        isBatch: Bool
-    ) throws {
-        let situation = situation {
-            let spec: JSONValue = ["restartPolicy": .string(policy)]
-            $0.addPod("ci/build-1", on: "w-1", app: "build", owner: kind.map { ($0, "build") }, spec: spec)
-        }
-        let usual = try situation.plan(nodes: ["w-1"])
-        #expect(usual.obstacles.map(\.rule) == (kind == nil ? [.barePod] : []))
-        let waiting = try situation.plan(.service, nodes: ["w-1"], Policy(jobs: .wait(upTo: .seconds(600))))
-        #expect(waiting.nodes == usual.nodes)
-        let careful = try situation.plan(.service, nodes: ["w-1"], Policy(jobs: .never))
-        #expect(careful.obstacles.map(\.rule) == (isBatch ? [.jobRunning] : kind == nil ? [.barePod] : []))
-        // The verifier judges by itself what the planner has let through.
-        var loose = usual
-        loose.policy.jobs = .never
-        let stays = try situation.claims(against: loose).contains {
-            if case .move(_, .jobStays, wave: _) = $0 { true } else { false }
-        }
-        #expect(stays == (isBatch && kind != nil))
-    }
-
-    @Test func `work that holds its node is not called a Job, which it may not be`() {
-        let headline = FindingHeadline.of(.jobRunning, .obstacle)
-        #expect(headline.text(2) == "2 pods have work that ends, and must not be evicted, as --jobs says")
-    }
-
-    @Test func `a build without a controller is to be waited for, not to be put under a Deployment`() throws {
-        let situation = situation {
-            $0.addPod("ci/runner-1", on: "w-1", app: "runner", spec: ["restartPolicy": "Never"])
-        }
-        let fix = try situation.plan(nodes: ["w-1"]).obstacles.first?.fix
-        #expect(fix == "plan again once it has ended, or delete it")
-    }
-
-    @Test(arguments: [1, 2])
-    func `the only pod behind a webhook that must answer is told of`(replicas: Int) throws {
-        let situation = situation {
-            for number in 1...replicas {
-                $0.addPod("mesh/inject-\(number)", on: "w-\(number)", app: "inject", owner: ("ReplicaSet", "inject"))
-            }
-            $0.add("Service", "mesh/inject", ["spec": ["selector": ["app": "inject"]]])
-            let webhook: JSONValue = [
-                "name": "inject.mesh.example", "clientConfig": ["service": ["namespace": "mesh", "name": "inject"]],
-                "rules": [["operations": ["CREATE"], "resources": ["pods"]]],
-            ]
-            $0.add(
-                "MutatingWebhookConfiguration",
-                "inject",
-                apiVersion: "admissionregistration.k8s.io/v1",
-                ["webhooks": [webhook]]
-            )
-        }
-        let finding = try situation.plan().findings.first { $0.rule == .loneWebhook }
-        #expect((finding != nil) == (replicas == 1))
-        if let finding { #expect(finding.message.hasSuffix("while it moves, no pod can be created")) }
-    }
-
-    /// Its next pod has another name, and the same annotation.
-    @Test(arguments: ["shop/web", "shop/web-1", "w-1"])
-    func `a waiver may name the workload, the pod or the node`(subject: String) throws {
-        let situation = situation {
-            let veto = ["karpenter.sh/do-not-disrupt": "true"]
-            $0.addPod("shop/web-1", on: "w-1", app: "web", owner: ("ReplicaSet", "web"), annotations: veto)
-        }
-        let finding = try #require(try situation.plan().obstacles.first)
-        #expect(finding.subject == "shop/web")
-        let waiver = Waiver(
-            rule: .evictionForbidden,
-            subject: subject,
-            reason: "agreed",
-            expires: Instant(milliseconds: 1_000)
-        )
-        let plan = try situation.plan(.service, Policy(waivers: [waiver]))
-        #expect(plan.nodes.count == 3)
-        #expect(try situation.claims(against: plan).isEmpty)
+        Case("an old snapshot does not make a pod late")
+            .given(stuck(for: 100_000, lastReport: "2026-11-23T12:01:00Z")).obstacles([])
+        Case("somebody may answer for a pod that does not end")
+            .given(stuck(for: 20)).waiving(.slowShutdown, ["shop/report-0"]).takes(count: 2)
     }
 }

@@ -3,169 +3,192 @@ import Planning
 import Practice
 import Testing
 
-/// Jobs that an eviction would end for good, though its pods could run elsewhere.
 struct JobTests {
-    private static let isEviction: JSONValue = [["type": "DisruptionTarget", "status": "True"]]
-    private static let ignores: JSONValue = ["action": "Ignore", "onPodConditions": isEviction]
+    @Test(arguments: Cases.of(Failures.cases, Work.cases))
+    func `work that has an end is not ended unawares`(_ example: Case) throws { try example.check() }
 
-    /// A rule for containers that end with these codes.
-    private static func rule(
-        _ action: String,
-        _ comparison: String,
-        _ values: JSONValue,
-        of container: String? = nil
-    ) -> JSONValue {
-        var codes: JSONValue = ["operator": .string(comparison), "values": values]
-        codes["containerName"] = container.map { .string($0) }
-        return ["action": .string(action), "onExitCodes": codes]
+    @Test func `work that holds its node is not called a Job, which it may not be`() {
+        let headline = FindingHeadline.of(.jobRunning, .obstacle)
+        #expect(headline.text(2) == "2 pods have work that ends, and must not be evicted, as --jobs says")
     }
+}
+
+/// Jobs that an eviction would end for good, though its pods could run elsewhere.
+private enum Failures {
+    static let isEviction: JSONValue = [["type": "DisruptionTarget", "status": "True"]]
+    static let ignores: JSONValue = ["action": "Ignore", "onPodConditions": isEviction]
+
+    /// A rule for containers that end with this code, or with any other.
+    static func rule(_ action: JSONValue, _ sign: JSONValue, _ code: JSONValue, of name: JSONValue? = nil) -> JSONValue
+    {
+        var codes: JSONValue = ["operator": sign, "values": [code]]
+        codes["containerName"] = name
+        return ["action": action, "onExitCodes": codes]
+    }
+
+    static func policy(_ rules: JSONValue...) -> JSONValue { ["podFailurePolicy": ["rules": .array(rules)]] }
 
     /// A Job with one pod on each of the first nodes.
-    private func situation(
-        _ spec: JSONValue,
-        status: JSONValue = [:],
-        nodes: Int = 3,
-        pods: Int = 1,
-        template: JSONValue = [:]
-    ) -> Situation {
-        var situation = Situation()
-        for number in 1...nodes { situation.addNode("w-\(number)") }
-        situation.addController("Job", "shop/etl", app: "etl", template: template, spec: spec, status: status)
-        for number in 1...pods {
-            let owner = ("Job", "etl")
-            situation.addPod("shop/etl-\(number)", on: "w-\(number)", app: "etl", owner: owner, spec: template)
-        }
-        return situation
-    }
-
-    private func obstacles(_ situation: Situation, _ policy: Policy = Policy()) throws -> [Finding] {
-        let plan = try situation.plan(.service, policy)
-        #expect(try situation.claims(against: plan).isEmpty)
-        #expect(plan.obstacles.allSatisfy { $0.rule == .evictionForbidden })
-        return plan.obstacles
-    }
-
-    /// The rules of a `podFailurePolicy`, and whether the Job survives an eviction.
-    private static let policies: [(rules: [JSONValue], survives: Bool)] = [
-        ([rule("FailJob", "NotIn", [42])], false),
-        // A container that does not stop in time is killed.
-        ([rule("FailJob", "In", [137])], false), ([rule("FailJob", "In", [42])], true),
-        ([rule("FailIndex", "NotIn", [42])], false), ([rule("Count", "NotIn", [42])], true),
-        // The first rule that fits decides.
-        ([rule("FailJob", "In", [42]), ignores], true), ([rule("FailJob", "NotIn", [42]), ignores], false),
-        ([ignores, rule("FailJob", "NotIn", [42])], true),
-        ([["action": "FailJob", "onPodConditions": isEviction]], false),
-        ([["action": "FailJob", "onPodConditions": [["type": "ConfigIssue"]]]], true),
-        // It has ended before the work began.
-        ([rule("FailJob", "NotIn", [42], of: "setup")], true), ([rule("FailJob", "NotIn", [42], of: "main")], false),
-    ]
-
-    @Test(arguments: policies)
-    func `the failure policy says what an eviction does to a Job`(rules: [JSONValue], survives: Bool) throws {
+    static func job(_ spec: JSONValue, status: JSONValue = [:], nodes: Int = 3, pods: Int = 1) -> Situation {
         let template: JSONValue = ["initContainers": [["name": "setup"]]]
-        let situation = situation(["podFailurePolicy": ["rules": .array(rules)]], template: template)
-        #expect(try obstacles(situation).isEmpty == survives)
-        #expect(try obstacles(situation, Policy(jobs: .wait(upTo: .seconds(600)))).isEmpty)
+        return Situation(workers: nodes).controller("Job", "shop/etl", template: template, spec: spec, status: status)
+            .pods("shop/etl", on: (1...pods).map { "w-\($0)" }, of: "Job", spec: template)
     }
 
-    @Test(arguments: [(nil, false), ("1", false), ("2", true)] as [(String?, Bool)])
-    func `an index of a Job bears as many failures as it has left`(failures: String?, fails: Bool) throws {
-        var situation = situation(["completionMode": "Indexed", "backoffLimitPerIndex": 2])
-        situation.change("shop/etl-1") { pod in
-            pod["metadata", "annotations", "batch.kubernetes.io/job-index-failure-count"] = failures.map { .string($0) }
-        }
-        #expect(try obstacles(situation).isEmpty != fails)
-    }
-
-    @Test(arguments: [("", false), ("1,4-6", true)])
-    func `one lost index more may be the end of the whole Job`(lost: String, isEnd: Bool) throws {
-        let spec: JSONValue = ["completionMode": "Indexed", "backoffLimitPerIndex": 0, "maxFailedIndexes": 4]
-        let situation = situation(spec, status: ["failedIndexes": .string(lost)])
-        #expect(try obstacles(situation).first?.message.contains("the whole Job (maxFailedIndexes 4)") == isEnd)
-    }
-
-    @Test(arguments: ["SuccessCriteriaMet", "FailureTarget"])
-    func `a Job whose end is decided has nothing to lose`(condition: String) throws {
-        let conditions: JSONValue = [["type": .string(condition), "status": "True"]]
-        #expect(try obstacles(situation(["backoffLimit": 0], status: ["conditions": conditions])).isEmpty)
-    }
-
-    private func warnings(_ plan: Plan) -> [String] {
-        plan.findings.filter { $0.rule == .evictionForbidden && $0.severity == .warning }.map(\.message)
-    }
-
-    /// By the time of the last waves, most Jobs have ended by themselves.
-    @Test func `a Job that all evictions of a plan together would end is told, and keeps no node`() throws {
-        let situation = situation(["backoffLimit": 3], status: ["failed": 1], nodes: 5, pods: 4)
-        let plan = try situation.plan()
-        #expect(plan.nodes.count == 5)
-        #expect(try situation.claims(against: plan).isEmpty)
-        let told = plan.findings.filter { $0.rule == .evictionForbidden }
-        #expect(told.map(\.severity) == [.warning])
-        #expect(told.first?.message.contains("allows only 2 more failures") == true)
-        #expect(told.first?.fix.contains("kubectl -n shop patch job etl -p") == true)
-        #expect(warnings(try self.situation(["backoffLimit": 20], nodes: 5, pods: 4).plan()).isEmpty)
-    }
-
-    /// Without a spare node, the pod that leaves first has to leave again.
-    @Test(arguments: [(3, 0), (2, 1)])
-    func `a pod that is evicted twice has failed twice`(limit: Int, count: Int) throws {
-        #expect(warnings(try situation(["backoffLimit": JSONValue(limit)], nodes: 2, pods: 2).plan()).count == count)
-    }
-
-    @Test(arguments: [(2, 0), (1, 1)])
-    func `an index whose pod is evicted twice has failed twice`(limit: Int, count: Int) throws {
-        let spec: JSONValue = ["completionMode": "Indexed", "backoffLimitPerIndex": JSONValue(limit)]
-        #expect(warnings(try situation(spec, nodes: 2, pods: 2).plan()).count == count)
-    }
-
-    /// What the Job says of its failures, whether a budget keeps its pods, and what the plan says of a late eviction.
-    private static let late: [(spec: JSONValue, hasBudget: Bool, harm: String?)] = [
-        (["backoffLimit": 0], false, "its Job would end for good"), (["backoffLimit": 1], false, nil),
-        (["podFailurePolicy": ["rules": [rule("FailJob", "NotIn", [42])]]], false, "its Job would fail as a whole"),
-        (["backoffLimit": 1], true, "budget shop/etl (maxUnavailable 0) would refuse that"),
+    /// What a Job says of failures, how many it has had, and whether an eviction ends it.
+    static let limits: [(spec: JSONValue, failed: JSONValue, ends: Bool)] = [
+        (["backoffLimit": 0], 0, true), (["backoffLimit": 2], 1, false), (["backoffLimit": 2], 2, true),
+        ([:], 5, false), ([:], 6, true),
+        // Both limits count; without one for the whole Job there is none.
+        (["backoffLimit": 0, "backoffLimitPerIndex": 1], 0, true), (["backoffLimitPerIndex": 1], 9, false),
+        (["backoffLimitPerIndex": 0], 0, true),
+        (
+            policy(["action": "Ignore", "onPodConditions": [["type": "DisruptionTarget"]]]).and(["backoffLimit": 0]), 0,
+            false
+        ),
+        (
+            policy(["action": "FailJob", "onPodConditions": [["type": "DisruptionTarget"]]]).and(["backoffLimit": 0]),
+            0, true
+        ),
+        (policy(rule("FailJob", "NotIn", 42)), 0, true),
+        // A container that does not stop in time is killed.
+        (policy(rule("FailJob", "In", 137)), 0, true), (policy(rule("FailJob", "In", 42)), 0, false),
+        (policy(rule("FailIndex", "NotIn", 42)), 0, true), (policy(rule("Count", "NotIn", 42)), 0, false),
+        // The first rule that fits decides.
+        (policy(rule("FailJob", "In", 42), ignores), 0, false),
+        (policy(rule("FailJob", "NotIn", 42), ignores), 0, true),
+        (policy(ignores, rule("FailJob", "NotIn", 42)), 0, false),
+        (policy(["action": "FailJob", "onPodConditions": isEviction]), 0, true),
+        (policy(["action": "FailJob", "onPodConditions": [["type": "ConfigIssue"]]]), 0, false),
+        // It has ended before the work began.
+        (policy(rule("FailJob", "NotIn", 42, of: "setup")), 0, false),
+        (policy(rule("FailJob", "NotIn", 42, of: "main")), 0, true),
     ]
 
-    @Test(arguments: late)
-    func `a plan that waits for a Job tells what comes of it if the Job takes longer`(
-        spec: JSONValue,
-        hasBudget: Bool,
-        harm: String?
-    ) throws {
-        var situation = situation(spec, pods: 2)
-        if hasBudget {
-            let spec: JSONValue = ["maxUnavailable": 0, "selector": ["matchLabels": ["app": "etl"]]]
-            situation.add("PodDisruptionBudget", "shop/etl", apiVersion: "policy/v1", ["spec": spec])
+    @Cases static var cases: [Case] {
+        for (spec, failed, ends) in limits {
+            let situation = job(spec, status: ["failed": failed])
+            Case("an eviction is a failure, unless the Job is waited for: \(spec.text) after \(failed.text)")
+                .given(situation).obstacles(only: ends ? [.evictionForbidden] : [])
+                .given(situation).waitingForJobs().obstacles([])
         }
-        let plan = try situation.plan(.service, Policy(jobs: .wait(upTo: .seconds(1800))))
-        #expect(plan.nodes.count == 3)
-        #expect(warnings(plan).count == (harm == nil ? 0 : 1))
-        guard let harm else { return }
-        let start = "shop/etl-1: a drain waits 30 min for it to end, then evicts it: \(harm)"
-        #expect(warnings(plan).first?.hasPrefix(start) == true)
+        let indexed = job(["completionMode": "Indexed", "backoffLimitPerIndex": 2])
+        let count = "batch.kubernetes.io/job-index-failure-count"
+        Case("an index of a Job bears as many failures as it has left")
+            .given(indexed, indexed.with("etl-1", "metadata.annotations", [count: "1"])).obstacles([])
+            .given(indexed.with("etl-1", "metadata.annotations", [count: "2"])).obstacles([.evictionForbidden])
+        let fragile: JSONValue = ["completionMode": "Indexed", "backoffLimitPerIndex": 0, "maxFailedIndexes": 4]
+        for (lost, isEnd) in [("", false), ("1,4-6", true)] {
+            Case("one lost index more may be the end of the whole Job: [\(lost)]")
+                .given(job(fragile, status: ["failedIndexes": .string(lost)])).obstacles([.evictionForbidden])
+                .saying("…the whole Job (maxFailedIndexes 4)…", isEnd)
+        }
+        for condition in ["SuccessCriteriaMet", "FailureTarget"] {
+            Case("a Job whose end is decided has nothing to lose: \(condition)")
+                .given(
+                    job(["backoffLimit": 0], status: ["conditions": [["type": .string(condition), "status": "True"]]])
+                )
+                .obstacles([])
+        }
+
+        // By the time of the last waves, most Jobs have ended by themselves.
+        Case("a Job that all evictions of a plan together would end is told, and keeps no node")
+            .given(job(["backoffLimit": 3], status: ["failed": 1], nodes: 5, pods: 4)).takes(count: 5)
+            .tells(.evictionForbidden, times: 1).being(.warning).saying("…allows only 2 more failures…")
+            .advising("…kubectl -n shop patch job etl -p…")
+            .given(job(["backoffLimit": 20], nodes: 5, pods: 4)).never(.evictionForbidden)
+        // Without a spare node, the pod that leaves first has to leave again.
+        let repeated: [(spec: JSONValue, warnings: Int)] = [
+            (["backoffLimit": 3], 0), (["completionMode": "Indexed", "backoffLimitPerIndex": 2], 0),
+            (["backoffLimit": 2], 1), (["completionMode": "Indexed", "backoffLimitPerIndex": 1], 1),
+        ]
+        for (spec, warnings) in repeated {
+            Case("a pod that is evicted twice has failed twice, and so has its index: \(spec.text)")
+                .given(job(spec, nodes: 2, pods: 2)).warns(.evictionForbidden, times: warnings)
+        }
+        let bearing = job(["backoffLimit": 1], pods: 2)
+        let late: [(situation: Situation, harm: String?)] = [
+            (job(["backoffLimit": 0], pods: 2), "its Job would end for good"), (bearing, nil),
+            (job(policy(rule("FailJob", "NotIn", 42)), pods: 2), "its Job would fail as a whole"),
+            (bearing.budget("shop/etl", ["maxUnavailable": 0]), "budget shop/etl (maxUnavailable 0) would refuse that"),
+        ]
+        for (situation, harm) in late {
+            Case("a plan that waits for a Job tells what comes of it if the Job takes longer: \(harm ?? "nothing")")
+                .given(situation).waitingForJobs().takes(count: 3).warns(.evictionForbidden, times: harm == nil ? 0 : 1)
+                .saying("shop/etl-1: a drain waits 30 min for it to end, then evicts it: \(harm ?? "")…")
+        }
+        let doomed = job(["backoffLimit": 0], nodes: 2, pods: 2)
+        Case("by a waiver the Job ends, and the plan tells it")
+            .given(doomed, job(["backoffLimit": 2], nodes: 2, pods: 2))
+            .waiving(.evictionForbidden, ["shop/etl"], until: "2030-01-01").takes(count: 2).never(.expiredWaiver)
+            .warns(.evictionForbidden).finds(times: 0) {
+                $0.rule == .evictionForbidden && !$0.message.isLike("…would end for good…waived until 2030-01-01…")
+            }
+        Case("a plan that ends a Job for good is refused")
+            .given(job(["backoffLimit": 3], nodes: 2, pods: 2)).shown(on: doomed)
+            .isRefused(where: { $0.moveFault == .endsJob(limit: 0) && $0.waveNumber == 1 })
+    }
+}
+
+/// Which pods do work that has an end, and which do one piece of it together, so that whatever stops one of them stops all.
+private enum Work {
+    /// The kind of a pod's controller, its `restartPolicy`, and whether its work has an end.
+    static let kinds: [(kind: String, policy: String, isBatch: Bool)] = [
+        ("Workflow", "Never", true), ("TaskRun", "OnFailure", true), ("Pod", "Never", true),
+        ("Workflow", "Always", false), ("Job", "Never", true),
+        // They serve for as long as they are let.
+        ("VirtualMachineInstance", "Never", false), ("ShareManager", "Never", false),
+        ("AutoscalingListener", "Never", false), ("KafkaCluster", "Never", false), ("CouchbaseCluster", "Never", false),
+    ]
+
+    static func build(of kind: String?, _ policy: String) -> Situation {
+        Situation(workers: 3).pod("ci/build-1", on: "w-1", of: kind, spec: ["restartPolicy": .string(policy)])
     }
 
-    @Test func `by a waiver the Job ends, and the plan tells it`() throws {
-        let waiver = try Waiver(text: "eviction-forbidden shop/etl until 2030-01-01: it can be run again")
-        for limit: JSONValue in [0, 2] {
-            let plan = try situation(["backoffLimit": limit], nodes: 2, pods: 2).plan(
-                .service,
-                Policy(waivers: [waiver])
+    static let ends: JSONValue = ["restartPolicy": "Never"]
+
+    /// A launcher with a Job that bears so many failures, and workers without one, on a node each.
+    static func group(limit: JSONValue, top: String = "MPIJob") -> Situation {
+        Situation(workers: 4)
+            .controller(
+                "Job",
+                "hpc/weather-launcher",
+                app: "launcher",
+                manager: "\(top)/weather",
+                spec: ["backoffLimit": limit]
             )
-            #expect(plan.nodes.count == 2)
-            #expect(!warnings(plan).isEmpty)
-            #expect(
-                warnings(plan).allSatisfy {
-                    $0.contains("would end for good") && $0.contains("waived until 2030-01-01")
-                }
-            )
-            #expect(!plan.findings.contains { $0.rule == .expiredWaiver })
-        }
+            .pod("hpc/launcher", on: "w-1", of: "Job/weather-launcher", app: "l", spec: ends)
+            .each(2...3) { $0.pod("hpc/worker-\($1)", on: "w-\($1)", of: "\(top)/weather", app: "w", spec: ends) }
     }
 
-    @Test func `a plan that ends a Job for good is refused`() throws {
-        let plan = try situation(["backoffLimit": 3], nodes: 2, pods: 2).plan()
-        let claims = try situation(["backoffLimit": 0], nodes: 2, pods: 2).claims(against: plan)
-        #expect(claims.contains { if case .move(_, .endsJob(limit: 0), wave: 1) = $0 { true } else { false } })
+    @Cases static var cases: [Case] {
+        let guarded = Situation(workers: 3).pod("ml/x-1", on: "w-1", of: "Job").budget("ml/x", ["minAvailable": 1])
+        Case("a job that is waited for asks no budget, and one that is never to be moved holds its node")
+            .given(guarded).only("w-1").jobs(.evict).obstacles([.impossibleBudget])
+            .given(guarded).only("w-1").waitingForJobs().obstacles([])
+            .given(guarded).only("w-1").jobs(.never).obstacles([.jobRunning])
+        for (kind, policy, isBatch) in kinds {
+            Case("work that has an end holds its node where Jobs are never to be evicted: \(kind), \(policy)")
+                .given(build(of: kind, policy)).only("w-1").jobs(.never).obstacles(isBatch ? [.jobRunning] : [])
+                .given(build(of: kind, policy)).only("w-1").waitingForJobs().takes(["w-1"])
+                .given(build(of: kind, policy)).only("w-1").takes(["w-1"]).obstacles([])
+                .forged { $0.policy.jobs = .never }.isRefused(isBatch, where: { $0.moveFault == .jobStays })
+        }
+        let (bareBuild, bareServer) = (build(of: nil, "Never"), build(of: nil, "Always"))
+        Case("a build without a controller is to be waited for, not to be put under a Deployment")
+            .given(bareBuild).only("w-1").obstacles([.barePod]).advising("plan again once it has ended, or delete it")
+            .given(bareBuild).only("w-1").jobs(.never).obstacles([.jobRunning])
+            .given(bareServer).only("w-1").obstacles([.barePod])
+            .given(bareServer).only("w-1").jobs(.never).obstacles([.barePod])
+            .given(bareBuild, bareServer).only("w-1").waitingForJobs().takes([])
+
+        Case("workers are kept where their launcher would end for good")
+            .given(group(limit: 0)).blocks(threeWorkers).of(.evictionForbidden).saying("…MPIJob hpc/weather…")
+            .given(group(limit: 3)).obstacles([])
+        Case("the runs of a CronJob do not belong together").given(group(limit: 0, top: "CronJob")).blocks(["w-1"])
+        let weather = WorkloadID(kind: "MPIJob", namespace: "hpc", name: "weather")
+        Case("pods that another pod has started belong to its work")
+            .given(group(limit: 3).pod("hpc/executor", on: "w-4", of: "Pod/worker-2", app: "x", spec: ends))
+            .inCluster { cluster in cluster.pods.count { cluster.workGroup(of: $0) == weather } == 4 }
     }
 }

@@ -106,7 +106,8 @@ private struct PracticeWaves {
                 situation.objects.append(object)
             }
         }
-        let plan = try situation.plan(nodes: remaining.sorted(), Policy(maxOut: .count(1 + below(2))))
+        let campaign = Campaign(purpose: .service, nodeNames: remaining.sorted())
+        let plan = try situation.plan(campaign, Policy(maxOut: .count(1 + below(2))))
         #expect(try situation.claims(against: plan).isEmpty, "seed \(seed)")
         return plan.waves.first
     }

@@ -3,398 +3,289 @@ import Planning
 import Practice
 import Testing
 
-/// Who is of the control plane, and when its nodes may leave.
+/// Who is of the control plane or lets people in, and when such nodes may leave.
 struct RolesTests {
-    /// Three nodes and two workers, with static pods and without any label.
-    private static func unlabelled(_ members: [String] = ["a", "b", "c"]) -> Situation {
-        var situation = Situation()
-        for name in members {
-            situation.addNode(name)
-            for pod in ["etcd", "kube-apiserver"] { situation.addStaticPod(pod, on: name) }
-        }
-        for name in ["w-1", "w-2"] { situation.addNode(name) }
-        return situation
-    }
+    @Test(arguments: Cases.of(Signs.cases, Majorities.cases, OthersAtWork.cases, Entrances.cases))
+    func `enough nodes stay for the cluster to work`(_ example: Case) throws { try example.check() }
+}
 
-    @Test func `a control plane without labels leaves one node at a time, and its old plan is refused`() throws {
-        let situation = Self.unlabelled()
-        var plan = try situation.plan(.service, Policy(maxOut: .count(3)))
-        #expect(plan.waves.prefix(3).map(\.nodes) == [["a"], ["b"], ["c"]])
-        plan.waves = [Wave(number: 1, rounds: 1, nodes: ["a", "b", "c"], moves: [])]
-        let verifier = PlanVerifier(cluster: try situation.cluster(), policy: plan.policy, campaign: plan.campaign)
-        let claims = verifier.brokenClaims(of: plan)
-        #expect(claims.contains(.controlPlane(.several(["a", "b", "c"]), wave: 1)))
-        #expect(claims.contains(.controlPlane(.quorum(ready: 0, needed: 2, members: 3), wave: 1)))
-    }
+private let abc = ["a", "b", "c"]
+private let oneByOne = [["a"], ["b"], ["c"]]
+private let master = ["node-role.kubernetes.io/master": ""]
+private let etcd = ["node-role.kubernetes.io/etcd": "true"]
+private let labelled = Situation().nodes(abc, labels: Label.controlPlane)
 
-    @Test func `static pods with names of their own leave one node at a time`() throws {
-        var situation = Situation()
-        for name in ["a", "b", "c"] {
-            situation.addNode(name)
-            for (pod, component) in [("apiserver", "kube-apiserver"), ("etcd-member", "etcd")] {
-                situation.addPod(
-                    "kube-system/\(pod)-\(name)",
-                    on: name,
-                    app: "x",
-                    owner: ("Node", name),
-                    labels: ["component": component]
-                )
-            }
-        }
-        for name in ["w-1", "w-2"] { situation.addNode(name) }
-        let plan = try situation.plan(.service, Policy(maxOut: .count(3)))
-        #expect(plan.waves.prefix(3).map(\.nodes) == [["a"], ["b"], ["c"]])
-    }
-
+/// How the control plane is told from other nodes.
+private enum Signs {
     /// A container is called after its program, or its image or its command is; or only its port tells.
-    static let storeContainers: [JSONValue] = [
+    static let stores: [JSONValue] = [
         ["name": "etcd"], ["name": "x", "image": "registry.example:5000/mirror/etcd:3.5.21-0"],
         ["name": "x", "image": "registry.example/etcd@sha256:0123"],
         ["name": "x", "command": ["/usr/local/bin/etcd", "--name=a"]],
         ["name": "x", "ports": [["containerPort": 2380]]],
     ]
 
-    @Test(arguments: storeContainers)
-    func `what runs in a static pod tells that it is a member of etcd`(container: JSONValue) throws {
-        var situation = Situation()
-        situation.addNode("cp-1", labels: ["node-role.kubernetes.io/master": ""])
-        for name in ["a", "b", "c"] {
-            situation.addNode(name)
-            situation.addPod(
-                "kube-system/store-\(name)",
-                on: name,
-                app: "store",
-                owner: ("Node", name),
-                spec: ["hostNetwork": true, "containers": [container]]
-            )
-        }
-        #expect(try situation.cluster().controlPlane.members.keys.sorted() == ["a", "b", "c"])
-        #expect(try situation.plan(.service, Policy(maxOut: .count(4))).waves.count == 4)
+    /// API servers whose flag names the machines that keep the cluster's state.
+    static func servers(of stores: [String]) -> Situation {
+        let flag = "--etcd-servers=" + stores.map { "https://\($0):2379" }.joined(separator: ",")
+        let spec = Spec.main(["command": ["kube-apiserver", .string(flag)]])
+        return labelled.staticPods("kube-apiserver", on: abc, labels: ["app": "x"], spec: spec)
     }
 
-    @Test func `a control plane that hosts itself leaves one node at a time`() throws {
-        var situation = Situation()
-        for name in ["a", "b", "c"] {
-            situation.addNode(name)
-            situation.addPod(
-                "kube-system/kube-apiserver-x\(name)",
-                on: name,
-                app: "kube-apiserver",
-                owner: ("DaemonSet", "kube-apiserver"),
-                spec: ["hostNetwork": true]
-            )
+    @Cases static var cases: [Case] {
+        Case("a control plane of three leaves one node at a time")
+            .given(labelled.nodes(twoWorkers).pod("shop/web-1", on: "w-1")).waves(count: 5)
+            .holds { $0.waves.prefix(3).map(\.nodes) == oneByOne }
+        let plain = Situation(workers: 2).nodes(abc)
+        let renamed = plain.staticPods("apiserver", on: abc, labels: ["app": "x", "component": "kube-apiserver"])
+            .staticPods("etcd-member", on: abc, labels: ["app": "x", "component": "etcd"])
+        Case("a control plane without labels leaves one node at a time, whatever its static pods are called")
+            .given(plain.staticPods("etcd", on: abc).staticPods("kube-apiserver", on: abc), renamed).maxOut(3)
+            .waves(oneByOne + [twoWorkers]).forced(abc).isRefused(for: .controlPlane(.several(abc), wave: 1))
+            .isRefused(for: .controlPlane(.quorum(ready: 0, needed: 2, members: 3), wave: 1))
+        for container in stores {
+            let spec: JSONValue = ["hostNetwork": true, "containers": [container]]
+            Case("what runs in a static pod tells that it is a member of etcd: \(container.text)")
+                .given(Situation().nodes(["cp-1"], labels: master).nodes(abc).staticPods("store", on: abc, spec: spec))
+                .maxOut(4).waves(count: 4).members(abc)
         }
-        let plan = try situation.plan(.service, Policy(maxOut: .count(3)))
-        #expect(plan.waves.map(\.nodes) == [["a"], ["b"], ["c"]])
-    }
-
-    @Test func `control planes of other clusters, and etcd of applications, are no part of this one`() throws {
-        var situation = Situation()
-        situation.addNode("m-1", labels: ["node-role.kubernetes.io/control-plane": ""])
-        situation.addNode("w-1")
-        let pods = [
-            ("tenant-1/kube-apiserver-0", "kube-apiserver", "ReplicaSet"), ("tenant-1/etcd-0", "etcd", "StatefulSet"),
-            ("kube-system/etcd-1", "etcd", "StatefulSet"), ("monitoring/etcd-x", "kube-etcd", "DaemonSet"),
+        Case("a control plane that hosts itself leaves one node at a time")
+            .given(
+                Situation().nodes(abc)
+                    .pods("kube-system/kube-apiserver", on: abc, of: "DaemonSet", spec: ["hostNetwork": true])
+            )
+            .maxOut(3).waves(oneByOne)
+        let strangers = [
+            ("tenant-1/kube-apiserver-0", "ReplicaSet/kube-apiserver"), ("tenant-1/etcd-0", "StatefulSet/etcd"),
+            ("kube-system/etcd-1", "StatefulSet/etcd"), ("monitoring/etcd-x", "DaemonSet/kube-etcd"),
         ]
-        for (id, app, kind) in pods {
-            let spec: JSONValue = ["hostNetwork": true, "containers": [["name": .string(app)]]]
-            situation.addPod(id, on: "w-1", app: app, owner: (kind, app), spec: spec)
-        }
-        let plane = try situation.cluster().controlPlane
-        #expect(plane.servers.keys.sorted() == ["m-1"])
-        #expect(plane.members.keys.sorted() == ["m-1"])
-    }
-
-    @Test func `a broken member in a namespace of its own keeps the others in service`() throws {
-        var situation = Situation()
-        for name in ["a", "b", "c"] {
-            situation.addNode(name, labels: ["node-role.kubernetes.io/control-plane": ""])
-            situation.addPod("storage/etcd-\(name)", on: name, app: "x", owner: ("Node", name), ready: name != "c")
-        }
-        #expect(try situation.plan().nodes == ["c"])
-    }
-
-    @Test func `the endpoints of the API name the nodes that serve it`() throws {
-        for kind in ["Endpoints", "EndpointSlice"] {
-            var situation = Situation()
-            for (number, name) in zip(1..., ["a", "b", "c", "w-1"]) {
-                let address: JSONValue = ["type": "InternalIP", "address": .string("10.0.0.\(number)")]
-                situation.addNode(name, status: ["addresses": [address]])
-            }
-            situation.addEndpoints(kind, ["10.0.0.1", "10.0.0.2", "10.0.0.3"])
-            let plan = try situation.plan(.service, Policy(maxOut: .count(4)))
-            #expect(plan.waves.map(\.nodes) == [["a"], ["b"], ["c"], ["w-1"]])
-        }
-    }
-
-    @Test func `the leases of API servers name their nodes`() throws {
-        var situation = Situation()
-        for name in ["a", "b", "c", "w-1"] { situation.addNode(name) }
-        for name in ["a", "b", "c"] {
-            let labels: JSONValue = [
-                "apiserver.kubernetes.io/identity": "kube-apiserver", "kubernetes.io/hostname": .string(name),
-            ]
-            let metadata: JSONValue = ["labels": labels]
-            situation.add(
-                "Lease",
-                "kube-system/apiserver-\(name)",
-                apiVersion: "coordination.k8s.io/v1",
-                metadata: metadata
+        let hosting = Situation(workers: 1).nodes(["m-1"], labels: Label.controlPlane).each(strangers) {
+            $0.pod(
+                $1.0,
+                on: "w-1",
+                of: $1.1,
+                spec: ["hostNetwork": true, "containers": [["name": .string($1.1.name)]]]
             )
         }
-        #expect(try situation.cluster().controlPlane.servers.keys.sorted() == ["a", "b", "c"])
-    }
+        Case("control planes of other clusters, and etcd of applications, are no part of this one")
+            .given(hosting).members(["m-1"]).servers(["m-1"])
 
-    @Test func `a majority is counted over the nodes that have etcd`() throws {
-        var situation = Situation()
-        for name in ["etcd-1", "etcd-2", "etcd-3"] {
-            situation.addNode(name, labels: ["node-role.kubernetes.io/etcd": "true"])
-            situation.addStaticPod("etcd", on: name, ready: name != "etcd-3")
+        let addressed = Situation().each(zip(1..., abc + ["w-1"])) {
+            $0.nodes([$1.1], status: ["addresses": [["type": "InternalIP", "address": "10.0.0.\($1.0)"]]])
         }
-        for name in ["cp-1", "cp-2"] {
-            situation.addNode(name, labels: ["node-role.kubernetes.io/controlplane": "true"])
+        let endpoints = addressed.object("Endpoints", "default/kubernetes")
+            .with(
+                "kubernetes",
+                "subsets",
+                [["addresses": [["ip": "10.0.0.1"], ["ip": "10.0.0.2"], ["ip": "10.0.0.3"]]]]
+            )
+        let slice = addressed.object("EndpointSlice", "default/kubernetes-x", api: "discovery.k8s.io/v1")
+            .with("kubernetes-x", "metadata.labels", ["kubernetes.io/service-name": "kubernetes"])
+            .with("kubernetes-x", "endpoints", [["addresses": ["10.0.0.1", "10.0.0.2", "10.0.0.3"]]])
+        Case("the endpoints of the API name the nodes that serve it").given(endpoints, slice).maxOut(4)
+            .waves(oneByOne + [["w-1"]])
+        let leased = plain.each(abc) {
+            let labels: JSONValue = ["apiserver.kubernetes.io/identity": "kube-apiserver", Label.host: .string($1)]
+            return $0.object(
+                "Lease",
+                "kube-system/apiserver-\($1)",
+                api: "coordination.k8s.io/v1",
+                metadata: ["labels": labels]
+            )
         }
-        let plan = try situation.plan()
-        #expect(plan.waves.map(\.nodes) == [["cp-1"], ["cp-2"], ["etcd-3"]])
-        let finding = plan.findings.first { $0.node == "etcd-1" }
-        #expect(finding?.message.contains("kube-system/etcd-etcd-3 is not Ready") == true)
-    }
+        Case("the leases of API servers name their nodes").given(leased).servers(abc)
 
-    @Test func `in an upgrade nodes that only have etcd go after the API servers`() throws {
-        var situation = Situation()
-        for name in ["a-etcd-1", "a-etcd-2", "a-etcd-3"] {
-            situation.addNode(name, labels: ["node-role.kubernetes.io/etcd": "true"])
-        }
-        for name in ["cp-1", "cp-2"] { situation.addNode(name, labels: ["node-role.kubernetes.io/master": ""]) }
-        situation.addNode("w-1")
-        let plan = try situation.plan(.upgrade(to: Version(major: 1, minor: 36, patch: 1)))
-        #expect(
-            plan.waves.map(\.nodes) == [["cp-1"], ["cp-2"], ["a-etcd-1"], ["a-etcd-2"], ["a-etcd-3"], ["w-1"]]
+        // The API servers name the machines that keep the state, or k3s has labelled no member: a majority of them is none of ours.
+        let (external, k3s) = (
+            servers(of: ["10.9.0.1", "10.9.0.2"]),
+            Situation().nodes(abc, labels: Label.controlPlane, version: "v1.35.4+k3s1")
         )
-        let verifier = PlanVerifier(cluster: try situation.cluster(), policy: plan.policy, campaign: plan.campaign)
-        #expect(verifier.brokenClaims(of: plan).isEmpty)
-    }
-
-    @Test(arguments: [
-        (["weave.works/kured-reboot-in-progress": "now"], "kured"),
-        (["machineconfiguration.openshift.io/state": "Working"], "the machine-config operator"),
-        (["machineconfiguration.openshift.io/state": "Degraded"], "the machine-config operator"),
-        (["update.node.deckhouse.io/draining": "bashible"], "Deckhouse"),
-    ])
-    func `who is at work on one control-plane node keeps the others in service`(
-        annotations: [String: String],
-        worker: String
-    ) throws {
-        var situation = Situation()
-        let labels = ["node-role.kubernetes.io/master": ""]
-        situation.addNode("m-1", labels: labels)
-        situation.addNode("m-2", labels: labels, annotations: annotations, spec: ["unschedulable": true])
-        situation.addNode("m-3", labels: labels)
-        let plan = try situation.plan()
-        #expect(plan.waves.isEmpty)
-        #expect(plan.obstacles.compactMap(\.node).sorted() == ["m-1", "m-2", "m-3"])
-        for finding in plan.obstacles {
-            #expect(finding.message.contains("\(worker) is at work on m-2"))
-            #expect(!finding.fix.contains("uncordon"))
+        Case("a control plane whose state lies elsewhere needs one API server")
+            .given(external.with("c", "spec.unschedulable", true), k3s.with("c", "spec.unschedulable", true))
+            .members([]).takes(["a", "b"])
+        // Its members are services of the machines, and the API servers name them in full.
+        Case("a control-plane node is told by the first part of its host name too")
+            .given(servers(of: ["a.example.com", "b.example.com", "c.example.com"])).members(abc)
+        let guarded = Situation().nodes(abc, labels: master).each(abc) {
+            $0.pod("openshift-etcd/etcd-guard-\($1)", on: $1, of: nil, app: "guard")
         }
+        Case("pods that OpenShift keeps beside its static pods leave with their node").given(guarded).waves(oneByOne)
+            .moves(to: [])
+        let cloud = Situation(workers: 1).nodes(["fargate-1"], labels: ["eks.amazonaws.com/compute-type": "fargate"])
+        Case("a node that stands for pods of a cloud is no machine to service, unless somebody names it")
+            .given(cloud).takes(["w-1"]).given(cloud).only("fargate-1").takes(["fargate-1"])
     }
+}
 
-    @Test func `the lock of a reboot manager on its DaemonSet counts too`() throws {
-        var situation = Situation()
-        for name in ["a", "b"] { situation.addNode(name) }
-        let metadata: JSONValue = ["annotations": ["weave.works/kured-node-lock": #"{"nodeID":"b","TTL":0}"#]]
-        situation.add("DaemonSet", "kube-system/kured", apiVersion: "apps/v1", metadata: metadata)
-        let plan = try situation.plan()
-        #expect(plan.nodes == ["a"])
-        #expect(plan.obstacles.first?.message.hasPrefix("kured is at work on b") == true)
-    }
+extension Case {
+    fileprivate func members(_ nodes: [String]) -> Case { inCluster { $0.controlPlane.members.keys.sorted() == nodes } }
+    fileprivate func servers(_ nodes: [String]) -> Case { inCluster { $0.controlPlane.servers.keys.sorted() == nodes } }
+}
 
-    @Test func `nodes that an autoscaler is about to delete are named so`() throws {
-        var situation = Situation()
-        let taint: JSONValue = ["key": "ToBeDeletedByClusterAutoscaler", "value": "17", "effect": "NoSchedule"]
-        situation.addNode("a")
-        situation.addNode("b", spec: ["taints": [taint]])
-        for (number, node) in zip(1..., ["a", "b"]) {
-            situation.addPod("shop/web-\(number)", on: node, app: "web", owner: ("ReplicaSet", "web"))
-        }
-        let plan = try situation.plan()
-        #expect(plan.obstacles.map(\.node) == ["b"])
-        let told = plan.findings.filter { $0.message.contains("the cluster autoscaler is about to delete b") }
-        #expect(told.map(\.node) == ["b", "a"])
-    }
-
-    /// The API servers name the machines that keep the state, or k3s has labelled no member: a majority of them is none of ours.
-    @Test(arguments: ["v1.35.4", "v1.35.4+k3s1"])
-    func `a control plane whose state lies elsewhere needs one API server`(version: String) throws {
-        var situation = Situation()
-        for name in ["a", "b", "c"] {
-            situation.addNode(name, labels: ["node-role.kubernetes.io/control-plane": ""], version: version)
-            if version.contains("k3s") { continue }
-            situation.addServer(on: name, stores: ["10.9.0.1", "10.9.0.2"])
-        }
-        situation.change("c") { $0["spec"] = ["unschedulable": true] }
-        #expect(try situation.cluster().controlPlane.members.isEmpty)
-        #expect(try situation.plan().nodes == ["a", "b"])
-    }
-
-    /// As kops has it. Since Kubernetes 1.34 an API server is not ready without it.
-    @Test func `the etcd for events keeps a majority of its own`() throws {
-        var situation = Situation()
-        for name in ["a", "b", "c"] {
-            situation.addNode(name, labels: ["node-role.kubernetes.io/control-plane": ""])
-            situation.addStaticPod("etcd-manager-main", on: name)
-            situation.addStaticPod("etcd-manager-events", on: name, ready: name != "c")
-        }
-        #expect(try situation.cluster().controlPlane.members.values.allSatisfy { $0 == .sound })
-        var plan = try situation.plan()
-        #expect(plan.nodes == ["c"])
-        let obstacle = plan.obstacles.first { $0.node == "a" }
-        #expect(obstacle?.message.contains("only 1 of 3 members of the etcd for events") == true)
-        plan.waves = [Wave(number: 1, rounds: 1, nodes: ["a"], moves: [])]
-        let fault = BrokenClaim.ControlPlaneFault.quorum(ready: 1, needed: 2, members: 3)
-        #expect(try situation.claims(against: plan).contains(.controlPlane(fault, wave: 1)))
+/// The members that keep the cluster's state, and what is said of them by how the cluster was installed.
+private enum Majorities {
+    static func installed(_ version: String, on system: JSONValue = "Ubuntu 24.04.3 LTS") -> Situation {
+        Situation().nodes(
+            abc,
+            labels: Label.controlPlane.merging(["node-role.kubernetes.io/etcd": ""]) { $1 },
+            version: version
+        )
+        .each(abc) { $0.with($1, "status.nodeInfo.osImage", system) }
     }
 
     /// Three servers of k3s that are all Ready. The third one's member of etcd has no vote.
-    private static func servers(withoutVote reason: String) -> Situation {
-        var situation = Situation()
-        let labels = ["node-role.kubernetes.io/control-plane": "true", "node-role.kubernetes.io/etcd": "true"]
-        for name in ["server-1", "server-2", "server-3"] {
-            let vote: JSONValue =
-                name == "server-3"
-                ? ["type": "EtcdIsVoter", "status": "False", "reason": .string(reason)]
-                : ["type": "EtcdIsVoter", "status": "True", "reason": "MemberNotLearner"]
-            let conditions: JSONValue = [["type": "Ready", "status": "True"], vote]
-            situation.addNode(name, labels: labels, version: "v1.34.3+k3s1", status: ["conditions": conditions])
-        }
-        return situation
+    static func servers(withoutVote reason: JSONValue) -> Situation {
+        let vote: JSONValue = ["type": "EtcdIsVoter", "status": "True", "reason": "MemberNotLearner"]
+        let labels = etcd.merging(["node-role.kubernetes.io/control-plane": "true"]) { $1 }
+        return Situation()
+            .nodes(abc, labels: labels, version: "v1.34.3+k3s1", status: ["conditions": [Spec.ready("True"), vote]])
+            .with("c", "status.conditions", [Spec.ready("True"), vote.and(["status": "False", "reason": reason])])
     }
 
-    @Test(arguments: ["Unhealthy", "MemberIsLearner"])
-    func `a member of etcd without a vote keeps the others in service`(reason: String) throws {
-        let situation = Self.servers(withoutVote: reason)
-        var plan = try situation.plan()
-        #expect(plan.nodes == ["server-3"])
-        let obstacle = plan.obstacles.first { $0.node == "server-1" }
-        #expect(obstacle?.message.contains("EtcdIsVoter=False, \(reason)") == true)
-        plan.waves = [Wave(number: 1, rounds: 1, nodes: ["server-1"], moves: [])]
-        let fault = BrokenClaim.ControlPlaneFault.quorum(ready: 1, needed: 2, members: 3)
-        #expect(try situation.claims(against: plan).contains(.controlPlane(fault, wave: 1)))
-    }
+    static let installers: [(version: String, system: JSONValue, command: String)] = [
+        ("v1.35.4", "Ubuntu 24.04.3 LTS", "kubeadm reset"), ("v1.35.4", "Talos (v1.11.5)", "talosctl reset"),
+        ("v1.35.4+k0s.0", "Debian GNU/Linux 13", "k0s etcd leave"),
+        ("v1.35.4+k3s1", "Ubuntu 24.04.3 LTS", "kubectl delete node a"),
+        ("v1.35.4+rke2r1", "SUSE Linux Enterprise Server 15 SP6", "kubectl delete node a"),
+    ]
 
-    @Test func `a server that etcd does not list is no member`() throws {
-        let situation = Self.servers(withoutVote: "NotAMember")
-        let plane = try situation.cluster().controlPlane
-        #expect(plane.members.keys.sorted() == ["server-1", "server-2"])
-        #expect(plane.servers.count == 3)
-        let findings = try situation.plan().findings
-        #expect(findings.contains { $0.node == "server-1" && $0.message.hasPrefix("the cluster has 2 etcd nodes") })
-    }
-
-    /// It keeps the state in dqlite, which gives a vote to three nodes. Another node gets it if one of them is off.
-    @Test(arguments: [(1, ["m-1", "m-2", "m-3"]), (2, [])] as [(Int, [String])])
-    func `of a control plane of MicroK8s two nodes must stay`(off: Int, nodes: [String]) throws {
-        var situation = Situation()
-        for number in 1...4 {
-            let isReady: JSONValue = number + off > 4 ? "False" : "True"
-            situation.addNode(
-                "m-\(number)",
-                labels: ["node.kubernetes.io/microk8s-controlplane": "microk8s-controlplane"],
-                status: ["conditions": [["type": "Ready", "status": isReady]]]
+    @Cases static var cases: [Case] {
+        Case("a broken member in a namespace of its own keeps the others in service")
+            .given(
+                labelled.each(abc) {
+                    $0.pod("storage/etcd-\($1)", on: $1, of: "Node/\($1)", app: "x", ready: $1 != "c")
+                }
             )
+            .takes(["c"])
+        let stores = ["etcd-1", "etcd-2", "etcd-3"]
+        let apart = Situation().nodes(["cp-1", "cp-2"], labels: ["node-role.kubernetes.io/controlplane": "true"])
+        Case("a majority is counted over the nodes that have etcd")
+            .given(apart.nodes(stores, labels: etcd).staticPods("etcd", on: stores, broken: "etcd-3"))
+            .waves([["cp-1"], ["cp-2"], ["etcd-3"]]).obstacle(on: "etcd-1")
+            .saying("…kube-system/etcd-etcd-3 is not Ready…")
+        Case("in an upgrade nodes that only have etcd go after the API servers")
+            .given(Situation(workers: 1).nodes(abc, labels: etcd).nodes(["cp-1", "cp-2"], labels: master))
+            .upgrade(to: "1.36.1").waves([["cp-1"], ["cp-2"], ["a"], ["b"], ["c"], ["w-1"]])
+        // As kops has it. Since Kubernetes 1.34 an API server is not ready without it.
+        let noMajority = BrokenClaim.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
+        Case("the etcd for events keeps a majority of its own")
+            .given(
+                labelled.staticPods("etcd-manager-main", on: abc)
+                    .staticPods("etcd-manager-events", on: abc, broken: "c")
+            )
+            .inCluster { $0.controlPlane.members.values.allSatisfy { $0 == .sound } }.takes(["c"])
+            .obstacle(on: "a").saying("…only 1 of 3 members of the etcd for events…").forced(["a"])
+            .isRefused(for: noMajority)
+        for reason in ["Unhealthy", "MemberIsLearner"] {
+            Case("a member of etcd without a vote keeps the others in service: \(reason)")
+                .given(servers(withoutVote: .string(reason))).takes(["c"])
+                .obstacle(on: "a").saying("…EtcdIsVoter=False, \(reason)…").forced(["a"]).isRefused(for: noMajority)
         }
-        let plan = try situation.plan()
-        #expect(plan.nodes.sorted() == nodes)
-        #expect(try situation.claims(against: plan).isEmpty)
-        let isBlocked = plan.obstacles.contains { $0.message.contains("only 1 of 4 members of dqlite") }
-        #expect(isBlocked == nodes.isEmpty)
-    }
+        Case("a server that etcd does not list is no member")
+            .given(servers(withoutVote: "NotAMember")).members(["a", "b"]).servers(abc)
+            .finds { $0.node == "a" && $0.message.hasPrefix("the cluster has 2 etcd nodes") }
+        // It keeps the state in dqlite, which gives a vote to three nodes. Another node gets it if one of them is off.
+        let micro = Situation()
+            .nodes(abc + ["d"], labels: ["node.kubernetes.io/microk8s-controlplane": "microk8s-controlplane"])
+            .with("d", "status.conditions", [Spec.ready("False")])
+        Case("of a control plane of MicroK8s two nodes must stay")
+            .given(micro).takes(inAnyOrder: abc).blocks(["d"])
+            .given(micro.with("c", "status.conditions", [Spec.ready("False")])).takes([])
+            .obstacle(saying: "…only 1 of 4 members of dqlite…")
 
-    /// Its members are services of the machines, and the API servers name them in full.
-    @Test func `a control-plane node is told by the first part of its host name too`() throws {
-        var situation = Situation()
-        for name in ["a", "b", "c"] {
-            situation.addNode(name, labels: ["node-role.kubernetes.io/control-plane": ""])
-            situation.addServer(on: name, stores: ["a.example.com", "b.example.com", "c.example.com"])
+        // k3s and RKE2 remove it with the Node object.
+        for (version, system, command) in installers {
+            Case(
+                "the member of a node that leaves for good is removed as its installer does it: \(version), \(command)"
+            )
+            .given(installed(version, on: system)).leaving("a").takes(["a"]).tells(.controlPlaneQuorum)
+            .advising("…`\(command)`…")
+            .given(installed(version, on: system)).leaving("a").asking { $0.campaign.deletesNode = true }.takes(["a"])
+            .tells(.controlPlaneQuorum, times: command.contains("delete node") ? 0 : nil).advising("…`\(command)`…")
         }
-        #expect(try situation.cluster().controlPlane.members.keys.sorted() == ["a", "b", "c"])
-    }
-
-    @Test func `pods that OpenShift keeps beside its static pods leave with their node`() throws {
-        var situation = Situation()
-        for name in ["m-1", "m-2", "m-3"] {
-            situation.addNode(name, labels: ["node-role.kubernetes.io/master": ""])
-            situation.addPod("openshift-etcd/etcd-guard-\(name)", on: name, app: "guard")
-        }
-        let plan = try situation.plan()
-        #expect(plan.waves.map(\.nodes) == [["m-1"], ["m-2"], ["m-3"]])
-        #expect(plan.totals.evictions == 0)
-    }
-
-    @Test func `a node that stands for pods of a cloud is no machine to service, unless somebody names it`() throws {
-        var situation = Situation()
-        situation.addNode("w-1")
-        situation.addNode("fargate-1", labels: ["eks.amazonaws.com/compute-type": "fargate"])
-        #expect(try situation.plan().nodes == ["w-1"])
-        #expect(try situation.plan(.service, nodes: ["fargate-1"]).nodes == ["fargate-1"])
-    }
-
-    @Test func `a machine that is about to be deleted takes no pods, and is not serviced`() throws {
-        var situation = Situation()
-        let conditions: JSONValue = [
-            ["type": "Ready", "status": "True"], ["type": "Terminating", "status": "True", "reason": "ScaleDown"],
+        let folders = [
+            ("v1.35.4", "/etc/kubernetes/manifests"), ("v1.35.4+rke2r1", "/var/lib/rancher/rke2/agent/pod-manifests"),
         ]
-        situation.addNode("a")
-        situation.addNode("b", status: ["conditions": conditions])
-        let plan = try situation.plan()
-        #expect(plan.nodes == ["a"])
-        #expect(plan.obstacles.first?.message.hasPrefix("the machine-controller-manager is about to delete b") == true)
-    }
-
-    @Test func `who waits for the lock of a reboot manager is still in service`() throws {
-        var situation = Situation()
-        let metadata: JSONValue = ["annotations": ["weave.works/kured-node-lock": #"{"nodeID":"b","TTL":0}"#]]
-        situation.add("DaemonSet", "kube-system/kured", apiVersion: "apps/v1", metadata: metadata)
-        for name in ["a", "b"] { situation.addNode(name, annotations: ["weave.works/kured-reboot-in-progress": "now"]) }
-        #expect(try situation.plan().obstacles.compactMap(\.node) == ["b"])
-    }
-}
-
-extension Situation {
-    fileprivate mutating func addStaticPod(_ name: String, on node: String, ready: Bool = true) {
-        addPod("kube-system/\(name)-\(node)", on: node, app: name, owner: ("Node", node), ready: ready)
-    }
-
-    fileprivate mutating func addEndpoints(_ kind: String, _ addresses: [String]) {
-        let addresses = addresses.map { JSONValue.string($0) }
-        if kind == "Endpoints" {
-            let subset: JSONValue = ["addresses": .array(addresses.map { ["ip": $0] })]
-            add(kind, "default/kubernetes", ["subsets": [subset]])
-        } else {
-            let metadata: JSONValue = ["labels": ["kubernetes.io/service-name": "kubernetes"]]
-            let endpoint: JSONValue = ["addresses": .array(addresses)]
-            add(
-                kind,
-                "default/kubernetes-x",
-                apiVersion: "discovery.k8s.io/v1",
-                metadata: metadata,
-                ["endpoints": [endpoint]]
-            )
+        for (version, folder) in folders {
+            Case("a missing static pod is looked for where the kubelet finds it: \(version)")
+                .given(
+                    installed(version).staticPods("etcd", on: ["a", "b"]).staticPods("kube-apiserver", on: ["a", "b"])
+                )
+                .only("a").obstacle().of(.controlPlaneQuorum).advising("…\(folder)")
         }
+        Case("a waiver for what etcd may say during the run is not told to be idle")
+            .given(installed("v1.35.4")).waiving(.controlPlaneQuorum, ["a", "w-1"], until: "2999-01-01")
+            .tells(.expiredWaiver, times: 1).waivable(as: "control-plane-quorum w-1 until 2999-01-01: agreed")
     }
 }
 
-extension Situation {
-    /// An API server whose flag names the machines that keep the cluster's state.
-    fileprivate mutating func addServer(on node: String, stores: [String]) {
-        let flag = "--etcd-servers=" + stores.map { "https://\($0):2379" }.joined(separator: ",")
-        let container: JSONValue = ["name": "main", "command": ["kube-apiserver", .string(flag)]]
-        addPod(
-            "kube-system/kube-apiserver-\(node)",
-            on: node,
-            app: "x",
-            owner: ("Node", node),
-            spec: ["containers": [container]]
-        )
+/// Other programs that reboot or delete nodes.
+private enum OthersAtWork {
+    static let rebooting = ["weave.works/kured-reboot-in-progress": "now"]
+
+    static let workers: [(annotations: [String: String], name: String)] = [
+        (rebooting, "kured"), (["update.node.deckhouse.io/draining": "bashible"], "Deckhouse"),
+        (["machineconfiguration.openshift.io/state": "Working"], "the machine-config operator"),
+        (["machineconfiguration.openshift.io/state": "Degraded"], "the machine-config operator"),
+    ]
+
+    @Cases static var cases: [Case] {
+        for (annotations, name) in workers {
+            let busy = Situation().nodes(["b"], labels: master, annotations: annotations, spec: ["unschedulable": true])
+            Case("who is at work on one control-plane node keeps the others in service: \(annotations)")
+                .given(busy.nodes(["a", "c"], labels: master)).waves([]).blocks(["b", "a", "c"])
+                .saying("…\(name) is at work on b…").advising("…uncordon…", false)
+        }
+        let lock: JSONValue = ["annotations": ["weave.works/kured-node-lock": #"{"nodeID":"b","TTL":0}"#]]
+        let locked = Situation().object("DaemonSet", "kube-system/kured", metadata: lock)
+        Case("the lock of a reboot manager on its DaemonSet counts too")
+            .given(locked.nodes(["a", "b"])).takes(["a"]).obstacle().saying("kured is at work on b…")
+        Case("who waits for the lock of a reboot manager is still in service")
+            .given(locked.nodes(["a", "b"], annotations: rebooting)).blocks(["b"])
+        let taint: JSONValue = ["key": "ToBeDeletedByClusterAutoscaler", "value": "17", "effect": "NoSchedule"]
+        Case("nodes that an autoscaler is about to delete are named so")
+            .given(Situation().nodes(["a"]).nodes(["b"], spec: ["taints": [taint]]).pods("shop/web", on: ["a", "b"]))
+            .blocks(["b"]).finds(times: 2) { $0.message.contains("the cluster autoscaler is about to delete b") }
+            .then { $0.expect("nodes", $0.findings.map(\.node), ["b", "a"]) }
+        let ending: JSONValue = ["type": "Terminating", "status": "True", "reason": "ScaleDown"]
+        Case("a machine that is about to be deleted takes no pods, and is not serviced")
+            .given(Situation().nodes(["a"]).nodes(["b"], status: ["conditions": [Spec.ready("True"), ending]])).takes([
+                "a"
+            ])
+            .obstacle().saying("the machine-controller-manager is about to delete b…")
+    }
+}
+
+/// DaemonSets through which people come into the cluster: no drain moves their pods.
+private enum Entrances {
+    static let port = Spec.main(["ports": [["containerPort": 80, "hostPort": 80]]])
+    static let chosen: JSONValue = ["hostNetwork": true, "nodeSelector": ["pool": "edge"]]
+
+    /// Five nodes, and a DaemonSet on the first ones behind a Service of this type.
+    static func ingress(on count: Int, _ spec: JSONValue, _ type: String) -> Situation {
+        Situation(workers: 5).pods("edge/ingress", on: (1...count).map { "w-\($0)" }, of: "DaemonSet", spec: spec)
+            .service("edge/ingress", ["type": .string(type)])
+    }
+
+    @Cases static var cases: [Case] {
+        let entrances: [(count: Int, spec: JSONValue, type: String)] = [
+            (4, port, "ClusterIP"), (3, [:], "LoadBalancer"), (3, [:], "NodePort"), (2, chosen, "ClusterIP"),
+            (2, [:], "ClusterIP"),
+        ]
+        for (count, spec, type) in entrances {
+            let nodes = (1...count).map { "w-\($0)" }
+            Case("most nodes of an entrance stay in service: \(count) with \(spec.text) behind \(type)")
+                .given(ingress(on: count, spec, type)).maxOut(5).takes(count: 5)
+                .inEachWave { !Set(nodes).isSubset(of: $0.nodes) }
+                .forced(nodes)
+                .isRefused(for: .wave(.tooManyOfService("DaemonSet edge/ingress", count, limit: 1), wave: 1))
+        }
+        Case("helpers of the nodes keep none of them in service")
+            .given(
+                ingress(on: 5, port, "LoadBalancer"),
+                ingress(on: 5, chosen, "ClusterIP"),
+                ingress(on: 3, [:], "ClusterIP")
+            )
+            .maxOut(5).waves(count: 1)
     }
 }

@@ -7,95 +7,62 @@ import Testing
 @testable import Kubernetes
 
 /// A cluster in a few words, read as a snapshot is: `kubectl get … -o json` gives objects of this form.
-struct Situation {
+struct Situation: Sendable {
     var objects: [JSONValue] = []
-
-    /// Any object; `fields` are its members beside `apiVersion`, `kind` and `metadata`.
-    ///
-    /// - Parameter id: `NAMESPACE/NAME`, or a name alone.
-    mutating func add(
-        _ kind: String,
-        _ id: String,
-        apiVersion: String = "v1",
-        metadata: JSONValue = [:],
-        _ fields: JSONValue = [:]
-    ) {
-        let parts = id.split(separator: "/").map(String.init)
-        var object: JSONValue = ["apiVersion": .string(apiVersion), "kind": .string(kind), "metadata": metadata]
-        object["metadata", "name"] = .string(parts.last ?? id)
-        object["metadata", "uid"] = .string("uid-\(kind)-\(id)")
-        if parts.count == 2 { object["metadata", "namespace"] = .string(parts[0]) }
-        for member in fields.object?.members ?? [] { object[member.key] = member.value }
-        objects.append(object)
-    }
-
-    /// A machine of 4 cores and 16 GiB that is Ready.
-    mutating func addNode(
-        _ name: String,
-        labels: [String: String] = [:],
-        annotations: [String: String] = [:],
-        version: String = "v1.35.4",
-        cpu: String = "4",
-        spec: JSONValue = [:],
-        status: JSONValue = [:]
-    ) {
-        let own = ["kubernetes.io/hostname": name, "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64"]
-        var full: JSONValue = [
-            "allocatable": ["cpu": .string(cpu), "memory": "16Gi", "pods": "110"],
-            "conditions": [["type": "Ready", "status": "True"]],
-            "nodeInfo": ["kubeletVersion": .string(version), "operatingSystem": "linux", "architecture": "amd64"],
-        ]
-        for member in status.object?.members ?? [] { full[member.key] = member.value }
-        let metadata: JSONValue = [
-            "labels": JSONValue(own.merging(labels) { $1 }), "annotations": JSONValue(annotations),
-        ]
-        add("Node", name, metadata: metadata, ["spec": spec, "status": full])
-    }
-
-    /// A pod that runs and is Ready; its app is the label `app`.
-    ///
-    /// - Parameters:
-    ///   - owner: kind and name of its controller; nil for none.
-    ///   - spec: members of the pod's spec that replace the usual ones.
-    mutating func addPod(
-        _ id: String,
-        on node: String,
-        app: String,
-        owner: (kind: String, name: String)? = nil,
-        cpu: String = "100m",
-        ready: Bool = true,
-        labels: [String: String] = [:],
-        annotations: [String: String] = [:],
-        spec: JSONValue = [:]
-    ) {
-        var full: JSONValue = [
-            "nodeName": .string(node),
-            "containers": [["name": "main", "resources": ["requests": ["cpu": .string(cpu)]]]],
-        ]
-        for member in spec.object?.members ?? [] { full[member.key] = member.value }
-        var metadata: JSONValue = [
-            "labels": JSONValue(["app": app].merging(labels) { $1 }), "annotations": JSONValue(annotations),
-        ]
-        if let owner {
-            metadata["ownerReferences"] = [
-                ["kind": .string(owner.kind), "name": .string(owner.name), "uid": "", "controller": true]
-            ]
-        }
-        let isReady: JSONValue = ready ? "True" : "False"
-        let status: JSONValue = ["phase": "Running", "conditions": [["type": "Ready", "status": isReady]]]
-        add("Pod", id, metadata: metadata, ["spec": full, "status": status])
-    }
-
-    /// When plans are made.
-    var now = Instant(milliseconds: 0)
-
     /// Beside the list of objects: what other commands wrote.
     var documents: [JSONValue] = []
+    /// When plans are made.
+    var now = Instant(milliseconds: 0)
+    /// Of objects that were to be changed, and are not there.
+    private var unknownNames: [String] = []
+
+    /// Nodes `w-1`, `w-2` and so on.
+    init(workers: Int = 0) { self = nodes((0..<workers).map { "w-\($0 + 1)" }) }
+
+    func changed(_ change: (inout Situation) -> Void) -> Situation {
+        var situation = self
+        change(&situation)
+        return situation
+    }
+
+    /// With what `add` adds for each of the items.
+    func each<Items: Sequence>(_ items: Items, _ add: (Situation, Items.Element) -> Situation) -> Situation {
+        items.reduce(self, add)
+    }
+
+    /// The last object of this name gets a value at a path such as `spec.taints`; nil removes what is there.
+    func with(_ name: String, _ path: String, _ value: JSONValue?) -> Situation {
+        changing(name, path) { _ in value }
+    }
+
+    /// The last object of this name gets more members at a path.
+    func with(_ name: String, _ path: String, adding members: JSONValue) -> Situation {
+        changing(name, path) { ($0 ?? [:]).and(members) }
+    }
+
+    /// Without the objects of this name or kind.
+    func without(_ word: JSONValue) -> Situation {
+        changed { $0.objects.removeAll { $0["kind"] == word || $0["metadata", "name"] == word } }
+    }
+
+    private func changing(_ name: String, _ path: String, _ change: (JSONValue?) -> JSONValue?) -> Situation {
+        func walk(_ value: JSONValue?, _ keys: ArraySlice<Substring>) -> JSONValue? {
+            guard let key = keys.first.map(String.init) else { return change(value) }
+            var object = value ?? [:]
+            object[key] = walk(object[key], keys.dropFirst())
+            return object
+        }
+        guard let index = objects.lastIndex(where: { $0["metadata", "name"]?.string == name }) else {
+            return changed { $0.unknownNames.append(name) }
+        }
+        return changed { $0.objects[index] = walk(objects[index], path.split(separator: ".")[...]) ?? .null }
+    }
 
     /// By the production reader.
     func cluster() throws -> Cluster { try collector().cluster() }
 
-    func collector(keepsObjects: Bool = false) throws -> ObjectCollector {
+    private func collector(keepsObjects: Bool = false) throws -> ObjectCollector {
+        #expect(unknownNames.isEmpty)
         let list: JSONValue = ["apiVersion": "v1", "kind": "List", "items": .array(objects)]
         var collector = ObjectCollector(keepsObjects: keepsObjects)
         for document in [list] + documents {
@@ -104,12 +71,8 @@ struct Situation {
         return collector
     }
 
-    func plan(
-        _ purpose: Campaign.Purpose = .service,
-        nodes: [String]? = nil,
-        _ policy: Policy = Policy()
-    ) throws -> Plan {
-        let campaign = Campaign(purpose: purpose, nodeNames: nodes)
+    /// A snapshot that is taken of the situation has to give the same plan.
+    func plan(_ campaign: Campaign, _ policy: Policy = Policy()) throws -> Plan {
         let plan = Self.plan(campaign, policy, on: try cluster(), at: now)
         try expectSamePlan(from: TakenSnapshot(try collector(keepsObjects: true)), as: plan)
         return plan
@@ -119,11 +82,10 @@ struct Situation {
         CampaignPlanner(cluster: cluster, policy: policy, campaign: campaign, createdAt: now).plan()
     }
 
-    /// For one node that does not come back, so that no pod may wait for it.
-    func plan(leaving node: String) throws -> Plan { try plan(.replace(node: node, with: nil)) }
+    func verifier(of plan: Plan) throws -> PlanVerifier {
+        PlanVerifier(cluster: try cluster(), policy: plan.policy, campaign: plan.campaign)
+    }
 
     /// What the verifier holds against a plan for this cluster.
-    func claims(against plan: Plan) throws -> [BrokenClaim] {
-        PlanVerifier(cluster: try cluster(), policy: plan.policy, campaign: plan.campaign).brokenClaims(of: plan)
-    }
+    func claims(against plan: Plan) throws -> [BrokenClaim] { try verifier(of: plan).brokenClaims(of: plan) }
 }

@@ -3,323 +3,214 @@ import Planning
 import Practice
 import Testing
 
-/// What must fit elsewhere is what the controller makes, not what runs now.
 struct SuccessorTests {
-    /// Three machines of 4 cores; on the first a pod that asks for `cpu` now and whose template asks for `template`.
-    private func situation(
-        _ kind: String,
-        cpu: String,
+    @Test(arguments: Cases.of(Templates.cases, Revisions.cases))
+    func `what must fit elsewhere is what the controller makes`(_ example: Case) throws { try example.check() }
+
+    @Test(arguments: Heirs.cases)
+    func `a machine that takes a node's place has only some of it`(_ example: Case) throws { try example.check() }
+}
+
+private enum Templates {
+    /// Two machines of 4 cores, and on one of 8 a pod that asks for `cpu` now and whose template asks for `template`.
+    static func cache(
+        _ kind: String = "ReplicaSet",
+        cpu: String = "1",
         template: String,
-        _ change: (inout JSONValue) -> Void = { _ in }
+        version: String = "v1.35.4"
     ) -> Situation {
-        var situation = Situation()
-        situation.addNode("w-1", cpu: "8")
-        for name in ["w-2", "w-3"] { situation.addNode(name) }
-        situation.addController(kind, "shop/cache", app: "cache", cpu: template)
-        situation.addPod("shop/cache-0", on: "w-1", app: "cache", owner: (kind, "cache"), cpu: cpu)
-        situation.change("shop/cache-0", change)
-        return situation
+        Situation().nodes(["w-1"], version: version, cpu: "8").nodes(["w-2", "w-3"], version: version)
+            .controller(kind, "shop/cache", cpu: template).pod("shop/cache-0", on: "w-1", of: kind, cpu: cpu)
     }
 
-    @Test(arguments: ["ReplicaSet", "StatefulSet", "Job", "ReplicationController"])
-    func `a pod that was resized in place comes back as its template says`(kind: String) throws {
-        let shrunk = try situation(kind, cpu: "1", template: "6").plan(leaving: "w-1")
-        #expect(shrunk.waves.isEmpty)
-        let obstacle = try #require(shrunk.obstacles.first)
-        #expect(obstacle.rule == .noRoom)
-        #expect(obstacle.message.contains("6 cores"))
-        let grown = try situation(kind, cpu: "6", template: "1").plan(leaving: "w-1")
-        #expect(grown.waves.first?.moves.map(\.to) == ["w-2"])
-    }
-
-    @Test(arguments: [("Initial", true), ("Off", false)])
-    func `an autoscaler's recommendation counts for the next pod, unless it changes none`(
-        mode: String,
-        counts: Bool
-    ) throws {
-        var situation = situation("StatefulSet", cpu: "1", template: "1")
-        let amounts: JSONValue = ["recommendation": ["containerRecommendations": [["target": ["cpu": "6"]]]]]
-        let spec: JSONValue = [
-            "targetRef": ["kind": "StatefulSet", "name": "cache"], "updatePolicy": ["updateMode": .string(mode)],
-        ]
-        let version = "autoscaling.k8s.io/v1"
-        situation.add("VerticalPodAutoscaler", "shop/cache", apiVersion: version, ["spec": spec, "status": amounts])
-        #expect(try situation.plan(leaving: "w-1").waves.isEmpty == counts)
-    }
-
-    @Test func `a node from which a pod is evicted after some seconds is no place for it`() throws {
-        for seconds in [nil, "60"] {
-            var situation = Situation()
-            situation.addNode("w-1")
-            situation.addNode("w-2", spec: ["taints": [["key": "flaky", "effect": "NoExecute"]]])
-            var toleration: JSONValue = ["key": "flaky", "operator": "Exists", "effect": "NoExecute"]
-            if let seconds { toleration["tolerationSeconds"] = .string(seconds) }
-            let spec: JSONValue = ["tolerations": [toleration]]
-            situation.addPod("shop/web-1", on: "w-1", app: "web", owner: ("ReplicaSet", "web"), spec: spec)
-            #expect(try situation.plan(leaving: "w-1").waves.isEmpty == (seconds != nil))
+    @Cases static var cases: [Case] {
+        for kind in ["ReplicaSet", "StatefulSet", "Job", "ReplicationController"] {
+            Case("a pod that was resized in place comes back as its template says: \(kind)")
+                .given(cache(kind, template: "6")).canLeave(false).obstacle().of(.noRoom).saying("…6 cores…")
+                .forced(["w-1"], ["shop/cache-0": "w-2"])
+                .isRefused(onlySaying: "wave 1: node w-2 has 4000 cpu free, the pods moved there request 6000")
+                .given(cache(kind, cpu: "6", template: "1")).leaving("w-1").moves(to: ["w-2"])
         }
-    }
-
-    @Test func `a plan that goes by the running pod is refused`() throws {
-        let situation = situation("ReplicaSet", cpu: "1", template: "6")
-        var plan = try situation.plan(leaving: "w-1")
-        let move = Move(pod: PodID(namespace: "shop", name: "cache-0"), from: "w-1", to: "w-2")
-        plan.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move])]
-        let claims = try situation.claims(against: plan)
-        #expect(claims.map(\.description) == ["wave 1: node w-2 has 4000 cpu free, the pods moved there request 6000"])
-    }
-
-    @Test func `what admission gave a pod it gives its successor too`() throws {
+        let scaled = cache("StatefulSet", template: "1")
+            .object("VerticalPodAutoscaler", "shop/cache", api: "autoscaling.k8s.io/v1")
+            .with("cache", "spec.targetRef", ["kind": "StatefulSet", "name": "cache"])
+            .with("cache", "status.recommendation.containerRecommendations", [["target": ["cpu": "6"]]])
+        Case("an autoscaler's recommendation counts for the next pod, unless it changes none")
+            .given(scaled.with("cache", "spec.updatePolicy.updateMode", "Initial")).canLeave(false)
+            .given(scaled.with("cache", "spec.updatePolicy.updateMode", "Off")).canLeave()
+        let flaky = Situation(workers: 2).with("w-2", "spec.taints", [["key": "flaky", "effect": "NoExecute"]])
+        let toleration: JSONValue = ["key": "flaky", "operator": "Exists", "effect": "NoExecute"]
+        Case("a node from which a pod is evicted after some seconds is no place for it")
+            .given(flaky.pod("shop/web-1", on: "w-1", spec: ["tolerations": [toleration]])).canLeave()
+            .given(
+                flaky.pod("shop/web-1", on: "w-1", spec: ["tolerations": [toleration.and(["tolerationSeconds": "60"])]])
+            )
+            .canLeave(false)
         // Generation 1: nobody has changed the spec since it was admitted.
-        let limited = situation("ReplicaSet", cpu: "1", template: "6") { $0["metadata", "generation"] = 1 }
-        #expect(try limited.plan(leaving: "w-1").waves.count == 1)
-        let scaled = situation("ReplicaSet", cpu: "1", template: "6") {
-            $0["metadata", "annotations"] = ["vpaUpdates": "Pod resources updated by cache: container 0: cpu request"]
-        }
-        #expect(try scaled.plan(leaving: "w-1").waves.count == 1)
-    }
-
-    @Test func `before pods could be resized, their requests are what admission made of them`() throws {
-        var old = situation("ReplicaSet", cpu: "1", template: "6")
-        for name in ["w-1", "w-2", "w-3"] {
-            old.change(name) { $0["status", "nodeInfo", "kubeletVersion"] = "v1.28.3" }
-        }
-        #expect(try old.plan(leaving: "w-1").waves.count == 1)
-    }
-
-    @Test func `a container that was injected is injected again`() throws {
-        let situation = situation("ReplicaSet", cpu: "1", template: "3") { pod in
-            let sidecar: JSONValue = ["name": "proxy", "resources": ["requests": ["cpu": "2"]]]
-            pod["spec", "containers"] = .array((pod["spec", "containers"]?.array ?? []) + [sidecar])
-        }
-        let plan = try situation.plan(leaving: "w-1")
-        #expect(plan.obstacles.first?.message.contains("5 cores") == true)
-    }
-
-    @Test func `a resize under way takes the larger amount now and the template's later`() throws {
-        var situation = situation("ReplicaSet", cpu: "1", template: "1") { pod in
-            let status: JSONValue = ["name": "main", "resources": ["requests": ["cpu": "7"]]]
-            pod["status", "containerStatuses"] = [status]
-        }
-        #expect(try situation.plan(leaving: "w-1").waves.count == 1)
+        let update: JSONValue = "Pod resources updated by cache: container 0: cpu request"
+        Case("what admission gave a pod it gives its successor too")
+            .given(cache(template: "6").with("cache-0", "metadata.generation", 1)).canLeave()
+            .given(cache(template: "6").with("cache-0", "metadata.annotations.vpaUpdates", update)).canLeave()
+        Case("before pods could be resized, their requests are what admission made of them")
+            .given(cache(template: "6", version: "v1.28.3")).canLeave()
+        let meshed: JSONValue = [Spec.container(cpu: "1"), Spec.container("proxy", cpu: "2")]
+        Case("a container that was injected is injected again")
+            .given(cache(template: "3").with("cache-0", "spec.containers", meshed)).leaving("w-1").obstacle()
+            .saying("…5 cores…")
         // While it holds 7 of 8 cores, nobody else fits beside it.
-        let pinned: JSONValue = ["nodeSelector": ["kubernetes.io/hostname": "w-1"]]
-        situation.addPod("shop/other", on: "w-2", app: "other", owner: ("ReplicaSet", "other"), cpu: "2")
-        situation.change("shop/other") { $0["spec", "nodeSelector"] = pinned["nodeSelector"] }
-        #expect(try situation.plan(leaving: "w-2").obstacles.map(\.rule) == [.noRoom])
-    }
-
-    @Test func `a pod of a gated template stays Pending, unless somebody answers for the gate`() throws {
-        var situation = situation("ReplicaSet", cpu: "1", template: "1")
-        situation.change("shop/cache") { set in
-            set["spec", "template", "spec", "schedulingGates"] = [["name": "example.com/quota"]]
-        }
-        let plan = try situation.plan()
-        #expect(plan.obstacles.map(\.rule) == [.schedulingGate])
-        #expect(plan.nodes == ["w-2", "w-3"])
-        let waiver = try Waiver(
-            text: "scheduling-gate example.com/quota until 2030-01-01: the quota's operator lifts it"
-        )
-        #expect(try situation.plan(.service, Policy(waivers: [waiver])).nodes.count == 3)
+        let resizing = cache(template: "1").with("cache-0", "status.containerStatuses", [Spec.container(cpu: "7")])
+        Case("a resize under way takes the larger amount now and the template's later")
+            .given(resizing).canLeave()
+            .given(resizing.pod("shop/other", on: "w-2", cpu: "2", spec: Spec.pinned(to: "w-1")))
+            .leaving("w-2").obstacles([.noRoom])
+        let gated = cache(template: "1")
+            .with("cache", "spec.template.spec.schedulingGates", [["name": "example.com/quota"]])
+        Case("a pod of a gated template stays Pending, unless somebody answers for the gate")
+            .given(gated).obstacles([.schedulingGate]).takes(["w-2", "w-3"])
+            .given(gated).waiving(.schedulingGate, ["example.com/quota"]).takes(count: 3)
     }
 }
 
 /// A StatefulSet has pods of two revisions at a time.
-struct RevisionTests {
+private enum Revisions {
     /// A pod of revision `old` with 1 core; the newest revision asks for 6, which only `w-1` has.
-    private func situation(strategy: JSONValue, revisions: [(String, cpu: String)] = []) -> Situation {
-        var situation = Situation()
-        situation.addNode("w-1", cpu: "8")
-        situation.addNode("w-2")
-        situation.addController(
-            "StatefulSet",
-            "shop/vault",
-            app: "vault",
-            cpu: "6",
-            spec: ["updateStrategy": strategy],
-            status: ["currentRevision": "old", "updateRevision": "new"]
-        )
-        for (name, cpu) in revisions {
-            let owner: JSONValue = ["kind": "StatefulSet", "name": "vault", "uid": "", "controller": true]
-            situation.add(
-                "ControllerRevision",
-                "shop/\(name)",
-                apiVersion: "apps/v1",
-                metadata: ["ownerReferences": [owner]],
-                ["data": ["spec": ["template": Situation.template(app: "vault", cpu: cpu)]], "revision": 1]
-            )
-        }
-        situation.addPod("shop/vault-0", on: "w-1", app: "vault", owner: ("StatefulSet", "vault"), cpu: "1")
-        situation.change("shop/vault-0") { $0["metadata", "labels", "controller-revision-hash"] = "old" }
-        return situation
+    ///
+    /// - Parameter newest: members of the spec in its template.
+    static func vault(_ newest: JSONValue = [:], strategy: JSONValue = ["type": "OnDelete"]) -> Situation {
+        Situation().nodes(["w-1"], cpu: "8").nodes(["w-2"])
+            .controller("StatefulSet", "shop/vault", cpu: "6", template: newest)
+            .with("vault", "spec.updateStrategy", strategy)
+            .with("vault", "status", ["currentRevision": "old", "updateRevision": "new"])
+            .pod("shop/vault-0", on: "w-1", of: "StatefulSet", cpu: "1", labels: ["controller-revision-hash": "old"])
     }
 
-    @Test(
-        arguments: [
-            ["type": "OnDelete"], ["type": "RollingUpdate"],
-            ["type": "RollingUpdate", "rollingUpdate": ["partition": 0]],
-        ] as [JSONValue]
-    )
-    func `a pod of an earlier revision comes back by the newest one`(strategy: JSONValue) throws {
-        let plan = try situation(strategy: strategy).plan(leaving: "w-1")
-        #expect(plan.obstacles.first?.message.contains("6 cores") == true)
+    static func partition(_ number: JSONValue) -> JSONValue {
+        ["type": "RollingUpdate", "rollingUpdate": ["partition": number]]
     }
 
-    @Test func `below the partition it comes back by the current one`() throws {
-        let strategy: JSONValue = ["type": "RollingUpdate", "rollingUpdate": ["partition": 1]]
-        #expect(try situation(strategy: strategy).plan(leaving: "w-1").waves.count == 1)
-    }
-
-    @Test func `a pod of the newest revision below the partition goes back to the current one`() throws {
-        let strategy: JSONValue = ["type": "RollingUpdate", "rollingUpdate": ["partition": 1]]
-        for (cpu, waves) in [("2", 1), ("5", 0)] {
-            var situation = situation(strategy: strategy, revisions: [("old", cpu)])
-            situation.change("shop/vault-0") { $0["metadata", "labels", "controller-revision-hash"] = "new" }
-            #expect(try situation.plan(leaving: "w-1").waves.count == waves, "\(cpu)")
-        }
-    }
-
-    @Test func `a container that the newest revision has dropped goes, an injected one stays`() throws {
-        for (isKnown, waves) in [(true, 1), (false, 0)] {
-            let old: JSONValue = [
-                ["name": "main", "resources": ["requests": ["cpu": "1"]]],
-                ["name": "agent", "resources": ["requests": ["cpu": "3"]]],
-            ]
-            var situation = situation(strategy: ["type": "OnDelete"], revisions: isKnown ? [("old", "1")] : [])
-            if isKnown { situation.change("old") { $0["data", "spec", "template", "spec", "containers"] = old } }
-            situation.change("shop/vault-0") { $0["spec", "containers"] = old }
-            situation.change("shop/vault") { set in
-                set["spec", "template", "spec", "containers"] = [
-                    ["name": "main", "resources": ["requests": ["cpu": "2"]]]
-                ]
+    /// With pods of the newest revision, which asks for no more than the old one; whether each of them is Ready.
+    static func update(_ others: [Bool]) -> Situation {
+        let labels = ["controller-revision-hash": "new"]
+        return vault(["containers": [Spec.container(cpu: "1")]])
+            .with("vault", "spec.replicas", JSONValue(1 + others.count))
+            .each(zip(1..., others)) {
+                $0.pod("shop/vault-\($1.0)", on: "w-2", of: "StatefulSet", ready: $1.1, labels: labels)
             }
-            #expect(try situation.plan(leaving: "w-1").waves.count == waves, "\(isKnown)")
-        }
     }
 
-    /// A pod of revision `old`, and others of the newest one, which asks for no more than it does.
-    private func update(_ others: [Bool]) -> Situation {
-        var situation = situation(strategy: ["type": "OnDelete"])
-        situation.change("shop/vault") { set in
-            set["spec", "replicas"] = JSONValue(1 + others.count)
-            set["spec", "template", "spec", "containers"] = [["name": "main", "resources": ["requests": ["cpu": "1"]]]]
-        }
-        for (number, isReady) in zip(1..., others) {
-            situation.addPod(
-                "shop/vault-\(number)",
-                on: "w-2",
-                app: "vault",
-                owner: ("StatefulSet", "vault"),
-                ready: isReady,
-                labels: ["controller-revision-hash": "new"]
-            )
-        }
-        return situation
+    static func asking(for device: String) -> JSONValue {
+        Spec.main(["resources": ["requests": ["cpu": "1", device: "1"]]])
     }
 
-    @Test(arguments: [[], [true, false]]) func `a drain that is an update too is told of`(others: [Bool]) throws {
-        let plan = try update(others).plan(.service, nodes: ["w-1"], Policy(defaultBudget: .count(2)))
-        #expect(plan.nodes == ["w-1"])
-        #expect(plan.findings.contains { $0.rule == .newRevision && $0.severity == .warning })
-        let rest = try update(others).plan(.service, nodes: ["w-2"], Policy(defaultBudget: .count(2)))
-        #expect(!rest.findings.contains { $0.rule == .newRevision })
-    }
+    @Cases static var cases: [Case] {
+        Case("a pod of an earlier revision comes back by the newest one")
+            .given(vault(), vault(strategy: ["type": "RollingUpdate"]), vault(strategy: partition(0)))
+            .leaving("w-1").obstacle().saying("…6 cores…")
+        Case("below the partition it comes back by the current one").given(vault(strategy: partition(1))).canLeave()
+        let ahead = vault(strategy: partition(1)).with("vault-0", "metadata.labels.controller-revision-hash", "new")
+        Case("a pod of the newest revision below the partition goes back to the current one")
+            .given(ahead.oldRevision(cpu: "2")).canLeave().given(ahead.oldRevision(cpu: "5")).canLeave(false)
+        let old: JSONValue = ["containers": [Spec.container(cpu: "1"), Spec.container("agent", cpu: "3")]]
+        let dropped = vault(["containers": [Spec.container(cpu: "2")]]).with("vault-0", "spec", adding: old)
+        Case("a container that the newest revision has dropped goes, an injected one stays")
+            .given(dropped.oldRevision(old)).canLeave().given(dropped).canLeave(false)
+        Case("a drain that is an update too is told of")
+            .given(update([]), update([true, false])).only("w-1").defaultBudget(.count(2)).takes(["w-1"])
+            .warns(.newRevision)
+            .given(update([]), update([true, false])).only("w-2").defaultBudget(.count(2)).never(.newRevision)
+        Case("no pod leaves for a revision that does not start")
+            .given(update([false])).only("w-1").defaultBudget(.count(2)).obstacles([.evictionForbidden])
+            .advising("wait until shop/vault-1 is Ready; …")
+            .forced(["w-1"], ["shop/vault-0": "w-2"]).isRefused(where: \.isUnproven)
+        let modest = Spec.main([:])
+        Case("a limit for the whole pod in the newest revision is what its pods request")
+            .given(vault(modest.and(["resources": ["limits": ["cpu": "6"]]]))).canLeave(false)
+            .given(vault(modest.and(["resources": ["limits": ["cpu": "2"]]]))).canLeave()
+        let limited = vault(["containers": [["name": "main"], ["name": "agent"]]]).oldRevision(cpu: "0")
+        Case("a limit range gives a new container what it has given to others")
+            .given(limited.with("vault-0", "spec.containers", [Spec.container(cpu: "3")]))
+            .leaving("w-1").obstacle().saying("…6 cores…")
+        let tolerant: JSONValue = ["tolerations": [["key": "team", "operator": "Exists"]]]
+        let tainted = vault(modest).with("vault-0", "spec", adding: tolerant)
+            .with("w-2", "spec.taints", [["key": "team", "value": "a", "effect": "NoSchedule"]])
+        Case("a toleration that admission adds comes with every revision, one of the old template does not")
+            .given(tainted.oldRevision()).canLeave().given(tainted.oldRevision(tolerant)).canLeave(false)
+        let (gpu, fpga) = ("example.com/gpu", "example.com/fpga")
+        let devices = vault(asking(for: fpga)).oldRevision(asking(for: gpu))
+            .with("w-2", "status", adding: Spec.offering(fpga)).with("vault-0", "spec", adding: asking(for: gpu))
+            .with("vault-0", "spec.tolerations", [["key": .string(gpu), "operator": "Exists", "effect": "NoSchedule"]])
+        Case("where admission lets pods tolerate the taints of their devices, it goes by the newest revision")
+            .given(devices.with("w-2", "spec.taints", [["key": .string(fpga), "effect": "NoSchedule"]])).canLeave()
+            .given(devices.with("w-2", "spec.taints", [["key": .string(gpu), "effect": "NoSchedule"]])).canLeave(false)
+        Case("the selector of the newest revision counts")
+            .given(vault(["containers": [], "nodeSelector": ["disk": "fast"]])).leaving("w-1").obstacles([.pinnedPod])
 
-    @Test func `no pod leaves for a revision that does not start`() throws {
-        let situation = update([false])
-        let plan = try situation.plan(.service, nodes: ["w-1"], Policy(defaultBudget: .count(2)))
-        #expect(plan.obstacles.map(\.rule) == [.evictionForbidden])
-        #expect(plan.obstacles.first?.fix.hasPrefix("wait until shop/vault-1 is Ready; ") == true)
-        var forced = plan
-        let move = Move(pod: PodID(namespace: "shop", name: "vault-0"), from: "w-1", to: "w-2")
-        forced.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move])]
-        let claims = try situation.claims(against: forced)
-        #expect(claims.contains { if case .move(_, .unproven, _) = $0 { true } else { false } })
+        // The API server writes these keys into the selectors of pods, but not into those of templates.
+        let tenants: JSONValue = ["matchExpressions": [["key": "tenant", "operator": "Exists"]]]
+        for (keys, harmless, harmful) in [("matchLabelKeys", "b", "a"), ("mismatchLabelKeys", "a", "b")] {
+            let term: JSONValue = ["labelSelector": tenants, keys: ["tenant"], "topologyKey": .string(Label.host)]
+            let apart = vault(modest.and(["affinity": ["podAntiAffinity": [Spec.required: [term]]]]))
+                .with("vault-0", "metadata.labels.tenant", "a")
+            Case("a rule of the newest revision looks at the labels of its pod: \(keys)")
+                .given(apart.pod("shop/x", on: "w-2", labels: ["tenant": harmless])).canLeave()
+                .given(apart.pod("shop/x", on: "w-2", labels: ["tenant": harmful])).canLeave(false)
+        }
     }
+}
 
-    @Test(arguments: [("6", 0), ("2", 1)])
-    func `a limit for the whole pod in the newest revision is what its pods request`(limit: String, waves: Int) throws {
-        var situation = situation(strategy: ["type": "OnDelete"])
-        situation.change("shop/vault") { set in
-            set["spec", "template", "spec"] = [
-                "containers": [["name": "main"]], "resources": ["limits": ["cpu": .string(limit)]],
-            ]
-        }
-        #expect(try situation.plan(leaving: "w-1").waves.count == waves)
+extension Situation {
+    /// What the StatefulSet `vault` keeps of its revision `old`.
+    fileprivate func oldRevision(cpu: String = "1", _ spec: JSONValue = [:]) -> Situation {
+        object("ControllerRevision", "shop/old", metadata: Spec.owned(by: "StatefulSet/vault"), ["revision": 1])
+            .with("old", "data.spec.template", Spec.template(app: "vault", cpu: cpu, spec))
     }
+}
 
-    @Test func `a limit range gives a new container what it has given to others`() throws {
-        var situation = situation(strategy: ["type": "OnDelete"], revisions: [("old", "0")])
-        situation.change("shop/vault-0") { pod in
-            pod["spec", "containers"] = [["name": "main", "resources": ["requests": ["cpu": "3"]]]]
-        }
-        situation.change("shop/vault") { set in
-            set["spec", "template", "spec", "containers"] = [["name": "main"], ["name": "agent"]]
-        }
-        #expect(try situation.plan(leaving: "w-1").obstacles.first?.message.contains("6 cores") == true)
-    }
+private enum Heirs {
+    static let rack = "example.com/rack"
+    static let pool: JSONValue = ["nodeSelector": ["pool": "db"]]
 
-    @Test(arguments: [false, true])
-    func `a toleration that admission adds comes with every revision, one of the old template does not`(
-        isStated: Bool
-    ) throws {
-        var situation = situation(strategy: ["type": "OnDelete"], revisions: [("old", "1")])
-        let toleration: JSONValue = ["key": "team", "operator": "Exists"]
-        situation.change("w-2") { $0["spec", "taints"] = [["key": "team", "value": "a", "effect": "NoSchedule"]] }
-        situation.change("shop/vault-0") { $0["spec", "tolerations"] = [toleration] }
-        if isStated { situation.change("old") { $0["data", "spec", "template", "spec", "tolerations"] = [toleration] } }
-        situation.change("shop/vault") { $0["spec", "template", "spec", "containers"] = [["name": "main"]] }
-        #expect(try situation.plan(leaving: "w-1").waves.count == (isStated ? 0 : 1))
-    }
+    /// A database on the first node, and a new machine in another rack.
+    static let racks = Situation().nodes(["w-1"], labels: [rack: "a", "pool": "a"])
+        .nodes(["w-2"], labels: [rack: "b", "pool": "b"]).volume("disk-1").claim("shop/data", to: "disk-1")
+        .pod("shop/db-0", on: "w-1", of: "StatefulSet", spec: Spec.mounting("data"))
 
-    @Test(arguments: [("example.com/fpga", 1), ("example.com/gpu", 0)])
-    func `where admission lets pods tolerate the taints of their devices, it goes by the newest revision`(
-        taint: String,
-        waves: Int
-    ) throws {
-        var situation = situation(strategy: ["type": "OnDelete"], revisions: [("old", "1")])
-        func containers(_ device: String) -> JSONValue {
-            [["name": "main", "resources": ["requests": ["cpu": "1", device: "1"]]]]
-        }
-        situation.change("w-2") { node in
-            node["spec", "taints"] = [["key": .string(taint), "effect": "NoSchedule"]]
-            node["status", "allocatable", "example.com/fpga"] = "1"
-        }
-        situation.change("shop/vault-0") { pod in
-            pod["spec", "containers"] = containers("example.com/gpu")
-            pod["spec", "tolerations"] = [["key": "example.com/gpu", "operator": "Exists", "effect": "NoSchedule"]]
-        }
-        situation.change("old") { $0["data", "spec", "template", "spec", "containers"] = containers("example.com/gpu") }
-        situation.change("shop/vault") { $0["spec", "template", "spec", "containers"] = containers("example.com/fpga") }
-        #expect(try situation.plan(leaving: "w-1").waves.count == waves)
-    }
-
-    @Test func `the selector of the newest revision counts`() throws {
-        var situation = situation(strategy: ["type": "OnDelete"])
-        situation.change("shop/vault") { set in
-            set["spec", "template", "spec"] = ["containers": [], "nodeSelector": ["disk": "fast"]]
-        }
-        #expect(try situation.plan(leaving: "w-1").obstacles.map(\.rule) == [.pinnedPod])
-    }
-
-    /// The API server writes these keys into the selectors of pods, but not into those of templates.
-    @Test(arguments: [("matchLabelKeys", "b"), ("mismatchLabelKeys", "a")])
-    func `a rule of the newest revision looks at the labels of its pod`(keys: String, harmless: String) throws {
-        for tenant in ["a", "b"] {
-            var situation = situation(strategy: ["type": "OnDelete"])
-            let tenants: JSONValue = ["matchExpressions": [["key": "tenant", "operator": "Exists"]]]
-            let term: JSONValue = [
-                "labelSelector": tenants, keys: ["tenant"], "topologyKey": "kubernetes.io/hostname",
-            ]
-            situation.change("shop/vault") { set in
-                set["spec", "template", "spec"] = [
-                    "containers": [["name": "main"]],
-                    "affinity": ["podAntiAffinity": ["requiredDuringSchedulingIgnoredDuringExecution": [term]]],
-                ]
+    /// An agent for each database node, and a database that leaves little room beside it.
+    ///
+    /// - Parameter places: nodes that have the agent already.
+    static func agents(on places: [String], cpu: String) -> Situation {
+        Situation().nodes(["w-1"], labels: ["pool": "db"]).nodes(["w-2"])
+            .pod("shop/db-0", on: "w-1", of: "StatefulSet", cpu: cpu, spec: pool)
+            .each(places) {
+                let here = Spec.nodeAffinity(["matchFields": [Spec.requirement("metadata.name", in: [$1])]])
+                return $0.pod("shop/agent-\($1)", on: $1, of: "DaemonSet/agent", cpu: "1500m", spec: pool.and(here))
             }
-            situation.change("shop/vault-0") { $0["metadata", "labels", "tenant"] = "a" }
-            situation.addPod("shop/x", on: "w-2", app: "x", owner: ("ReplicaSet", "x"), labels: ["tenant": tenant])
-            #expect(try situation.plan(leaving: "w-1").waves.count == (tenant == harmless ? 1 : 0), "\(tenant)")
-        }
+    }
+
+    @Cases static var cases: [Case] {
+        // The driver, the volume or a class may know from where a volume can be reached.
+        let byDriver = racks.driver("disk.example", on: twoWorkers, ["topologyKeys": [.string(rack)]])
+        let free = racks.driver("disk.example", on: twoWorkers, ["topologyKeys": []])
+        let byVolume = free.with("disk-1", "spec", adding: Spec.reached(from: ["a"], by: rack))
+        let topologies: JSONValue = [["matchLabelExpressions": [Spec.requirement(rack, in: ["a"])]]]
+        Case("a label by which volumes are found stays with its machine")
+            .given(byDriver, byVolume, free.object("StorageClass", "fast", ["allowedTopologies": topologies]))
+            .inCluster { cluster in cluster.node("w-1").map { cluster.inheritance(of: $0).labels } == ["pool": "a"] }
+        Case("a volume does not follow its pod to a machine that cannot reach it")
+            .given(byVolume).leaving("w-1", for: "w-2").obstacles([.volume])
+            .given(free).leaving("w-1", for: "w-2").takes(["w-1"]).shown(on: byVolume).isRefused()
+        let crowded = agents(on: ["w-1"], cpu: "3")
+        Case("a DaemonSet that follows the labels takes its room on the new machine")
+            .given(crowded).leaving("w-1", for: "w-2").obstacles([.noRoom])
+            .given(agents(on: [], cpu: "3")).leaving("w-1", for: "w-2").takes(["w-1"]).shown(on: crowded).isRefused()
+        Case("it takes it once, whether it runs there already or not")
+            .given(agents(on: ["w-1"], cpu: "2"), agents(on: twoWorkers, cpu: "2")).leaving("w-1", for: "w-2").moves(
+                to: ["w-2"])
+        let model = ["karpenter.k8s.aws/instance-gpu-name": "a10g"]
+        let special = Situation().nodes(["w-1"], labels: model).nodes(["w-2"])
+        Case("a pod that asks for what a machine is needs another such machine, and not a label")
+            .given(special.pod("ml/infer-1", on: "w-1", spec: ["nodeSelector": JSONValue(model)]))
+            .leaving("w-1", for: "w-2")
+            .obstacle().of(.pinnedPod).advising("add another node with karpenter.k8s.aws/instance-gpu-name=a10g")
     }
 }
