@@ -10,7 +10,7 @@ import Testing
         recovery: TimeEstimate(low: 1, high: 2),
         serviceByNode: ["w-2": TimeEstimate(low: 50, high: 400)]
     )
-    private let move = Move(pod: ClusterBuilder.id("web-1"), from: "w-1", to: "w-3")
+    private let move = Move(pod: shop("web-1"), from: "w-1", to: "w-3")
     private var cluster: Cluster { .with(nodes: 3) { $0.addWorkload("web", kind: "Job", on: ["w-1"]) } }
 
     private func estimate(_ wave: Wave, _ policy: Policy = Policy()) -> TimeEstimate {
@@ -50,9 +50,7 @@ import Testing
     }
 
     @Test func `a pod that has a week to end costs no more than a drain may last`() {
-        let cluster = Cluster.with(nodes: 3) {
-            $0.addWorkload("web", on: ["w-1"]) { $0.gracePeriod = 604_800 }
-        }
+        let cluster = Cluster.with(nodes: 3) { $0.addWorkload("web", on: ["w-1"]) { $0.gracePeriod = 604_800 } }
         var plan = plan(.service, nodes: ["w-1"])
         plan.waves[0].moves = [move]
         #expect(estimates.estimate(of: plan, in: cluster) == TimeEstimate(low: 10 + 101, high: 1800 + 202))

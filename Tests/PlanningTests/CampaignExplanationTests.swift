@@ -53,11 +53,11 @@ import Testing
         why: String
     ) {
         let cluster = Cluster.with(nodes: 3) { builder in
-            builder.changeNode("w-1") { $0.labels[zoneKey] = "a" }
-            builder.changeNode("w-2") { $0.labels[zoneKey] = "b" }
+            builder[node: "w-1"].labels[zoneKey] = "a"
+            builder[node: "w-2"].labels[zoneKey] = "b"
             builder.addWorkload("web", on: cores.indices.map { "w-\($0 + 1)" })
             for (number, cores) in zip(1..., cores) {
-                builder.changePod("web-\(number)") { $0.requests.cpu = cores * 1000 }
+                builder["web-\(number)"].requests.cpu = cores * 1000
             }
             if policy.defaultBudget != nil { builder.addBudget("web", app: "web", .maxUnavailable(.count(1))) }
         }
@@ -77,9 +77,9 @@ import Testing
 
     @Test func `the wave's other pods may make way`() {
         let cluster = Cluster.with(nodes: 4) {
-            $0.addWorkload("a", on: ["w-1"], requests: Resources(cpu: 2000, pods: 1))
-            $0.addWorkload("b", on: ["w-2"], requests: Resources(cpu: 3000, pods: 1))
-            $0.addWorkload("c", on: ["w-3"], requests: Resources(cpu: 2000, pods: 1))
+            $0.addWorkload("a", on: ["w-1"], cpu: 2000)
+            $0.addWorkload("b", on: ["w-2"], cpu: 3000)
+            $0.addWorkload("c", on: ["w-3"], cpu: 2000)
         }
         let policy = Policy(maxOut: .count(2), defaultBudget: nil)
         let plan = plan([["w-1"], ["w-2"]], [move("a-1", "w-1", "w-4"), move("b-1", "w-2", "w-1")], policy)
@@ -103,7 +103,7 @@ import Testing
 
     @Test func `in an upgrade every stage of a node has its reasons`() throws {
         var builder = ClusterBuilder()
-        for name in ["cp-1", "cp-2", "cp-3"] { builder.addNode(name, isControlPlane: true, version: Version("1.28")) }
+        builder.addControlPlane(version: Version("1.28"))
         builder.addNode("w-1", version: Version("1.28"))
         let target = try #require(Version("1.30"))
         let campaign = Campaign(purpose: .upgrade(to: target))

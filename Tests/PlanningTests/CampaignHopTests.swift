@@ -5,16 +5,14 @@ import Testing
 @testable import Planning
 
 @Suite struct CampaignHopTests {
-    private static let old = Version(major: 1, minor: 28, patch: 3)
+    private static let old = v(28, 3)
 
     private func cluster(
-        workers: Int = 3,
-        worker: Version = old,
         _ change: (inout ClusterBuilder) -> Void = { _ in }
     ) -> Cluster {
         var builder = ClusterBuilder()
-        for number in 1...3 { builder.addNode("cp-\(number)", isControlPlane: true, version: Self.old) }
-        for number in 1...workers { builder.addNode("w-\(number)", version: worker) }
+        builder.addControlPlane(version: Self.old)
+        for number in 1...3 { builder.addNode("w-\(number)", version: Self.old) }
         builder.serverVersion = Self.old
         change(&builder)
         return builder.cluster
@@ -73,14 +71,14 @@ import Testing
     @Test func `four minors stop the workers once on the way`() throws {
         let plan = try upgrade(to: "1.32") { $0.addWorkload("web", on: ["w-1", "w-2", "w-3"]) }
         let workers = plan.waves.filter { $0.nodes.contains { $0.hasPrefix("w") } }
-        #expect(Set(workers.compactMap(\.version)) == [Version(major: 1, minor: 31), Version(major: 1, minor: 32)])
+        #expect(Set(workers.compactMap(\.version)) == [v(31), v(32)])
         #expect(workers.reduce(0) { $0 + $1.nodes.count } == 6)
         #expect(plan.totals.evictions >= 6)
     }
 
     @Test func `an upgrade by one minor is planned as ever, its waves saying the version`() throws {
         let cluster = cluster { $0.addWorkload("web", on: ["w-1", "w-2"]) }
-        let version = Version(major: 1, minor: 29, patch: 1)
+        let version = v(29, 1)
         let plan = try upgrade(cluster, to: "1.29.1")
         #expect(plan.waves.map(\.nodes) == PlanningTests.plan(cluster, maxOut: 2, to: version).waves.map(\.nodes))
         #expect(plan.waves.allSatisfy { $0.version == version })
@@ -155,7 +153,7 @@ import Testing
     }
 
     @Test func `a chosen node that is beyond the target is not taken down`() throws {
-        let plan = try upgrade(to: "1.30") { $0.changeNode("w-1") { $0.kubeletVersion = Version(major: 1, minor: 33) } }
+        let plan = try upgrade(to: "1.30") { $0[node: "w-1"].kubeletVersion = v(33) }
         #expect(plan.nodes(.versionSkew) == ["w-1"])
         #expect(!plan.nodes.contains("w-1"))
     }
@@ -169,7 +167,7 @@ import Testing
 
     @Test func `a pool without nodes is told, as its limit limits nothing`() {
         let pools = ["pool=gpu", "pool=gpuu"].compactMap { LabelSelector(text: $0) }
-        let cluster = cluster { $0.changeNode("w-1") { $0.labels["pool"] = "gpu" } }
+        let cluster = cluster { $0[node: "w-1"].labels["pool"] = "gpu" }
         let plan = campaignPlan(cluster, Policy(pools: pools.map { PoolLimit(selector: $0, maxOut: .count(1)) }))
         let told = plan.findings.filter { $0.rule == .missingPool }
         #expect(told.map(\.message) == ["no node matches pool=gpuu, so the limit of this pool has no effect"])
@@ -188,11 +186,10 @@ import Testing
     @Test func `what matters least moves first`() {
         let cluster = Cluster.with(nodes: 3) {
             $0.addWorkload("web", on: ["w-1", "w-1", "w-1", "w-1"])
-            $0.changePod("web-1") { $0.qualityOfService = .bestEffort }
-            $0.changePod("web-3") { $0.qualityOfService = .guaranteed }
-            $0.changePod("web-4") {
-                $0.priority = 1000; $0.qualityOfService = .bestEffort
-            }
+            $0["web-1"].qualityOfService = .bestEffort
+            $0["web-3"].qualityOfService = .guaranteed
+            $0["web-4"].priority = 1000
+            $0["web-4"].qualityOfService = .bestEffort
         }
         let moves = [1, 3, 2, 0].map { DraftWave.Move(pod: $0, from: 0, to: 1) }
         let names = MoveOrder.ordered(moves, of: cluster.pods).map { cluster.pods[$0.pod].id.name }
@@ -207,8 +204,8 @@ import Testing
     }
 
     @Test func `kubelets that were left behind by their API servers follow in one step`() throws {
-        var cluster = cluster(worker: Self.old)
-        let raised = Version(major: 1, minor: 30, patch: 2)
+        var cluster = cluster()
+        let raised = v(30, 2)
         cluster.serverVersion = raised
         for number in 1...3 { cluster.serverBehaviours["cp-\(number)"] = raised }
         let plan = try upgrade(cluster, to: "1.30.2")

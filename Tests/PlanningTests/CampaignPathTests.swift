@@ -146,11 +146,7 @@ import Testing
         var builder = ClusterBuilder()
         builder.addNode("cp-1", isControlPlane: true, version: Version("1.28"))
         for number in 1...3 { builder.addNode("w-\(number)", version: Version("1.28")) }
-        let campaign = Campaign(
-            purpose: .upgrade(to: Version(major: 1, minor: 30)),
-            nodeNames: ["cp-1", "w-1", "w-2"],
-            skippedNodes: ["w-2"]
-        )
+        let campaign = Campaign(purpose: .upgrade(to: v(30)), nodeNames: ["cp-1", "w-1", "w-2"], skippedNodes: ["w-2"])
         let path = VersionPath(of: campaign, in: builder.cluster)
         #expect(path?.hops.map(\.nodes) == [["cp-1"], ["cp-1", "w-1"]])
         #expect(VersionPath(of: Campaign(purpose: .service), in: builder.cluster) == nil)

@@ -6,19 +6,32 @@ struct ClusterBuilder {
     var pods: [Pod] = []
     var workloads: [Workload] = []
     var budgets: [DisruptionBudget] = []
+    var volumes: [Volume] = []
+    var volumeLimits: [String: [String: Int]] = [:]
+    var devices = Devices()
+    var namespaces: [String: Labels] = [:]
+    var leaders: Set<String> = []
+    var missingKinds: Set<Cluster.ObjectKind> = []
     var serverVersion: Version?
     var emulatedVersion: Version?
 
-    static let namespace = "shop"
-
     var cluster: Cluster {
-        var cluster = Cluster(nodes: nodes, pods: pods, workloads: workloads, budgets: budgets)
-        cluster.serverVersion = serverVersion
+        var cluster = Cluster(
+            nodes: nodes,
+            pods: pods,
+            workloads: workloads,
+            budgets: budgets,
+            volumes: volumes,
+            volumeLimits: volumeLimits,
+            devices: devices,
+            namespaces: namespaces,
+            leaders: leaders,
+            missingKinds: missingKinds,
+            serverVersion: serverVersion
+        )
         cluster.emulatedVersion = emulatedVersion
         return cluster
     }
-
-    static func id(_ name: String) -> PodID { PodID(namespace: namespace, name: name) }
 
     mutating func addNode(
         _ name: String,
@@ -36,6 +49,11 @@ struct ClusterBuilder {
         )
     }
 
+    /// The nodes `cp-1` to `cp-3`.
+    mutating func addControlPlane(version: Version? = nil) {
+        for number in 1...3 { addNode("cp-\(number)", isControlPlane: true, version: version) }
+    }
+
     /// One pod on each of `places`, in that order; as many replicas unless said otherwise.
     ///
     /// - Parameter change: done to every pod.
@@ -44,15 +62,16 @@ struct ClusterBuilder {
         kind: String = "Deployment",
         on places: [String],
         replicas: Int? = nil,
-        requests: Resources = Resources(cpu: 1000, pods: 1),
+        cpu: Int64 = 1000,
         _ change: (inout Pod) -> Void = { _ in }
     ) {
-        let workload = WorkloadID(kind: kind, namespace: Self.namespace, name: name)
+        let workload = WorkloadID(kind: kind, namespace: "shop", name: name)
         let counts = kind != "DaemonSet" && kind != "Job"
         workloads.append(Workload(id: workload, replicas: counts ? replicas ?? places.count : nil))
         let owner = OwnerReference(kind: kind == "Deployment" ? "ReplicaSet" : kind, name: name)
         for (number, place) in zip(1..., places) {
-            let id = Self.id("\(name)-\(number)")
+            let id = shop("\(name)-\(number)")
+            let requests = Resources(cpu: cpu, pods: 1)
             var pod = Pod(id: id, labels: ["app": name], node: place, requests: requests, owner: owner)
             pod.workload = workload
             change(&pod)
@@ -61,8 +80,8 @@ struct ClusterBuilder {
     }
 
     /// A pod without a controller.
-    mutating func addPod(_ name: String, on node: String, requests: Resources = Resources(cpu: 100, pods: 1)) {
-        pods.append(Pod(id: Self.id(name), labels: ["app": name], node: node, requests: requests))
+    mutating func addPod(_ name: String, on node: String) {
+        pods.append(Pod(id: shop(name), labels: ["app": name], node: node, requests: Resources(cpu: 100, pods: 1)))
     }
 
     /// A pod that the kubelet runs from a file, as `etcd`.
@@ -80,23 +99,20 @@ struct ClusterBuilder {
         unhealthy: DisruptionBudget.UnhealthyPodEviction = .ifHealthyBudget,
         status: DisruptionBudget.Status? = nil
     ) {
+        let (id, pods) = (shop(name), selector(app: app))
         budgets.append(
-            DisruptionBudget(
-                id: Self.id(name),
-                selector: LabelSelector(matchLabels: ["app": app]),
-                rule: rule,
-                unhealthyPodEviction: unhealthy,
-                status: status
-            )
+            DisruptionBudget(id: id, selector: pods, rule: rule, unhealthyPodEviction: unhealthy, status: status)
         )
     }
 
-    mutating func changeNode(_ name: String, _ change: (inout Node) -> Void) {
-        for index in nodes.indices where nodes[index].name == name { change(&nodes[index]) }
+    subscript(node name: String) -> Node {
+        get { nodes.first { $0.name == name } ?? Node(name: name, allocatable: .zero) }
+        set { for index in nodes.indices where nodes[index].name == name { nodes[index] = newValue } }
     }
 
-    mutating func changePod(_ name: String, _ change: (inout Pod) -> Void) {
-        for index in pods.indices where pods[index].id.name == name { change(&pods[index]) }
+    subscript(pod: String) -> Pod {
+        get { pods.first { $0.id.name == pod } ?? Pod(id: shop(pod)) }
+        set { for index in pods.indices where pods[index].id.name == pod { pods[index] = newValue } }
     }
 }
 
@@ -107,5 +123,30 @@ extension Cluster {
         for number in 0..<count { builder.addNode("w-\(number + 1)") }
         build(&builder)
         return builder.cluster
+    }
+}
+
+/// Of a pod, a budget or a claim.
+func shop(_ name: String) -> PodID { PodID(namespace: "shop", name: name) }
+
+/// Of Kubernetes 1.
+func v(_ minor: Int, _ patch: Int? = nil) -> Version { Version(major: 1, minor: minor, patch: patch) }
+
+extension Pod {
+    /// Lets it run on its own node only.
+    mutating func pin() { nodeSelector = [hostKey: node ?? ""] }
+
+    /// Its controller makes another one in its place.
+    mutating func renew(_ change: (inout Pod) -> Void) {
+        var next = self
+        change(&next)
+        successor = .other(next)
+    }
+}
+
+extension DisruptionBudget.Status {
+    /// For three healthy pods of which two must stay.
+    static func ofThree(allowed: Int, isCurrent: Bool = true) -> Self {
+        .init(disruptionsAllowed: allowed, currentHealthy: 3, desiredHealthy: 2, expectedPods: 3, isCurrent: isCurrent)
     }
 }

@@ -39,7 +39,7 @@ struct PartnerTests {
         #expect(plan.brokenClaims(on: cluster).isEmpty)
         let moves = [move("a-1", "w-1", "w-1"), move("b-1", "w-2", "w-2")]
         plan.waves = [Wave(number: 1, rounds: 2, nodes: ["w-1", "w-2"], moves: moves)]
-        let claim = BrokenClaim.move(ClusterBuilder.id("a-1"), .waitsBeside(ClusterBuilder.id("b-1")), wave: 1)
+        let claim = BrokenClaim.move(shop("a-1"), .waitsBeside(shop("b-1")), wave: 1)
         #expect(plan.brokenClaims(on: cluster).contains(claim))
     }
 

@@ -5,17 +5,17 @@ import Testing
 @testable import Planning
 
 @Suite struct PlanFileTests {
-    private static let web = ClusterBuilder.id("web-1")
+    private static let web = shop("web-1")
 
     private static let sample = Plan(
         campaign: Campaign(
-            purpose: .upgrade(to: Version(major: 1, minor: 36, patch: 2)),
+            purpose: .upgrade(to: v(36, 2)),
             selector: LabelSelector(
                 matchLabels: ["pool": "gpu"],
                 matchExpressions: [.init(key: "spot", operator: .doesNotExist)]
             ),
             nodeNames: ["w-1", "w-2"],
-            stops: [Version(major: 1, minor: 35, patch: 6)]
+            stops: [v(35, 6)]
         ),
         policy: Policy(maxOut: .percent(10), oneZoneAtATime: true, defaultBudget: .count(2)),
         playbook: AttachedPlaybook(file: "upgrade.yaml", text: "steps:\n- run: true\n", inputs: ["a": "b"]),
@@ -36,7 +36,7 @@ import Testing
                 severity: .obstacle,
                 node: "w-2",
                 pod: web,
-                budget: ClusterBuilder.id("web"),
+                budget: shop("web"),
                 message: "it stands alone",
                 fix: "delete it"
             ),
@@ -45,14 +45,7 @@ import Testing
         bounds: Bounds(waves: 1, rounds: 1, evictions: 1)
     )
 
-    private static let plainest = Plan(
-        campaign: Campaign(purpose: .service),
-        policy: Policy(defaultBudget: nil),
-        createdAt: Instant(milliseconds: 0),
-        waves: [],
-        findings: [],
-        bounds: Bounds(waves: 0, rounds: 0, evictions: 0)
-    )
+    private static let plainest = Plan([], Campaign(purpose: .service), Policy(defaultBudget: nil))
 
     /// Every key that a plan file may have.
     private static let fullest = Plan(
@@ -82,14 +75,7 @@ import Testing
         createdAt: Instant(milliseconds: 7),
         nodeUIDs: ["w-1": "4f1c"],
         waves: [
-            Wave(
-                number: 1,
-                rounds: 1,
-                nodes: ["w-1"],
-                moves: [],
-                version: Version(major: 1, minor: 29),
-                isCanary: true
-            )
+            Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [], version: v(29), isCanary: true)
         ],
         findings: [],
         bounds: Bounds(waves: 1, rounds: 1, evictions: 0),
@@ -164,17 +150,8 @@ import Testing
         (#""node":"w-1","#, #""node":"","#, #"campaign.node is """#),
         (#""version":"v1.29""#, #""version":"x""#, #"waves[0].version is "x""#),
     ])
-    func `a value of a rarer key that cannot be is named with its place`(
-        old: String,
-        new: String,
-        message: String
-    ) throws {
-        let good = try Self.text(Self.fullest)
-        #expect(good.contains(old))
-        let error = #expect(throws: PlanFileError.self) {
-            try Self.read(good.replacingOccurrences(of: old, with: new))
-        }
-        #expect(error?.description.hasPrefix(message) == true, "\(error?.description ?? "")")
+    func `a value of a rarer key that cannot be is named too`(old: String, new: String, message: String) throws {
+        try expect(Self.fullest, with: new, for: old, isRefusedWith: message)
     }
 
     @Test func `a node that comes in several waves counts once`() throws {
@@ -206,13 +183,15 @@ import Testing
         (#""DoesNotExist""#, #""Near""#, #"campaign.selector.matchExpressions[0].operator is "Near""#),
     ])
     func `a value that cannot be is named with its place`(old: String, new: String, message: String) throws {
-        let good = try Self.text(Self.sample)
+        try expect(Self.sample, with: new, for: old, isRefusedWith: message)
+    }
+
+    private func expect(_ plan: Plan, with new: String, for old: String, isRefusedWith message: String) throws {
+        let good = try Self.text(plan)
         #expect(good.contains(old))
-        let error = #expect(throws: PlanFileError.self) {
-            try Self.read(good.replacingOccurrences(of: old, with: new))
-        }
-        #expect(error?.description.hasPrefix(message) == true, "\(error?.description ?? "")")
-        #expect(error?.description.contains("\n") == false)
+        let error = #expect(throws: PlanFileError.self) { try Self.read(good.replacing(old, with: new)) }
+        let text = try #require(error).description
+        #expect(text.hasPrefix(message) && !text.contains("\n"), "\(text)")
     }
 
     @Test func `a wave number comes once`() throws {

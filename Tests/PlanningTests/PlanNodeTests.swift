@@ -16,15 +16,7 @@ import Testing
 
     private static func plan(on cluster: Cluster) -> Plan {
         let waves = zip(1..., cluster.nodes).map { Wave(number: $0, rounds: 1, nodes: [$1.name], moves: []) }
-        let plan = Plan(
-            campaign: Campaign(purpose: .service),
-            policy: Policy(),
-            createdAt: Instant(milliseconds: 0),
-            waves: waves,
-            findings: [],
-            bounds: Bounds(waves: waves.count, rounds: waves.count, evictions: 0)
-        )
-        return plan.knowingNodes(of: cluster)
+        return Plan(waves).knowingNodes(of: cluster)
     }
 
     @Test(

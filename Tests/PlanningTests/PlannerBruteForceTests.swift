@@ -43,7 +43,7 @@ import Testing
                     let pods = workload.indices.filter { workload[$0] == group }
                     builder.addWorkload("app-\(group)", on: pods.map { "w-\(home[$0])" })
                     for (number, pod) in zip(1..., pods) {
-                        builder.changePod("app-\(group)-\(number)") { $0.requests.cpu = Int64(size[pod]) * 1000 }
+                        builder["app-\(group)-\(number)"].requests.cpu = Int64(size[pod]) * 1000
                     }
                     builder.addBudget("app-\(group)", app: "app-\(group)", .maxUnavailable(.count(allowed[group])))
                 }

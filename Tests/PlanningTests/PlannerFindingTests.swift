@@ -5,9 +5,6 @@ import Testing
 @testable import Planning
 
 @Suite struct PlannerFindingTests {
-    private static func status(allowed: Int, isCurrent: Bool = true) -> DisruptionBudget.Status {
-        .init(disruptionsAllowed: allowed, currentHealthy: 3, desiredHealthy: 2, expectedPods: 3, isCurrent: isCurrent)
-    }
 
     /// The rule and status of a budget for three pods, how many of them are unready, whether those go free, and the obstacle.
     @Test(
@@ -24,8 +21,8 @@ import Testing
             (.minAvailable(.count(2)), nil, 2, false, .unhealthyPods),
             (.minAvailable(.count(2)), nil, 1, true, .spentBudget),
             (.minAvailable(.count(1)), nil, 3, true, nil),
-            (.maxUnavailable(.count(1)), status(allowed: 0), 0, false, .spentBudget),
-            (.maxUnavailable(.count(1)), status(allowed: 1, isCurrent: false), 0, false, .uncountedBudget),
+            (.maxUnavailable(.count(1)), .ofThree(allowed: 0), 0, false, .spentBudget),
+            (.maxUnavailable(.count(1)), .ofThree(allowed: 1, isCurrent: false), 0, false, .uncountedBudget),
         ] as [(DisruptionBudget.Rule, DisruptionBudget.Status?, Int, Bool, Finding.Rule?)]
     )
     func `a budget that lets nothing go is an obstacle of its kind`(
@@ -37,19 +34,14 @@ import Testing
     ) {
         let plan = plan(of: 4, nodes: ["w-1"]) { builder in
             builder.addWorkload("web", on: ["w-1", "w-2", "w-3"])
-            builder.addBudget(
-                "guard",
-                app: "web",
-                rule,
-                unhealthy: goFree ? .alwaysAllow : .ifHealthyBudget,
-                status: status
-            )
+            let unhealthy: DisruptionBudget.UnhealthyPodEviction = goFree ? .alwaysAllow : .ifHealthyBudget
+            builder.addBudget("guard", app: "web", rule, unhealthy: unhealthy, status: status)
             // The last pods fail first, so that the pod on w-1 is healthy unless all are not.
-            for number in 0..<unready { builder.changePod("web-\(3 - number)") { $0.ready = false } }
+            for number in 0..<unready { builder["web-\(3 - number)"].ready = false }
         }
         #expect(plan.obstacles.map(\.rule) == (obstacle.map { [$0] } ?? []))
-        #expect(plan.obstacles.allSatisfy { $0.node == "w-1" && $0.pod == ClusterBuilder.id("web-1") })
-        #expect(plan.obstacles.allSatisfy { $0.budget == ClusterBuilder.id("guard") })
+        #expect(plan.obstacles.allSatisfy { $0.node == "w-1" && $0.pod == shop("web-1") })
+        #expect(plan.obstacles.allSatisfy { $0.budget == shop("guard") })
         #expect(plan.nodes == (obstacle == nil ? ["w-1"] : []))
     }
 
@@ -93,7 +85,7 @@ import Testing
             $0.addPod("shell", on: "w-1")
             // As `kubectl debug node` leaves one behind: nobody says that it may come back.
             $0.addPod("debugger", on: "w-1")
-            $0.changePod("debugger") { $0.tolerations = [Toleration(key: nil, exists: true)] }
+            $0["debugger"].tolerations = [Toleration(key: nil, exists: true)]
         }.check(
             ["w-2", "w-3"],
             ["bare-pod w-1: shop/shell has no controller", "bare-pod w-1: shop/debugger has no controller"],
@@ -117,8 +109,8 @@ import Testing
     func `a pod that may run on no other node is pinned, one too big for any lacks room, and it is told how much`() {
         plan(of: 3) {
             $0.addWorkload("local", on: ["w-1"]) { $0.pin() }
-            $0.changeNode("w-2") { $0.allocatable.cpu = 8000 }
-            $0.addWorkload("huge", on: ["w-2"], requests: Resources(cpu: 5500, pods: 1))
+            $0[node: "w-2"].allocatable.cpu = 8000
+            $0.addWorkload("huge", on: ["w-2"], cpu: 5500)
         }.check(
             ["w-1", "w-3"],
             [
@@ -127,22 +119,22 @@ import Testing
             ]
         )
         plan(of: 2) {
-            for node in ["w-1", "w-2"] { $0.addWorkload(node, on: [node], requests: Resources(cpu: 3000, pods: 1)) }
+            for node in ["w-1", "w-2"] { $0.addWorkload(node, on: [node], cpu: 3000) }
         }.check([], ["no-room w-1: the best node, w-2, lacks 2 cores", "no-room w-2"])
     }
 
     @Test func `broken and foreign nodes are left out`() {
         plan(of: 4) {
-            $0.changeNode("w-1") { $0.ready = false }
-            $0.changeNode("w-2") { $0.unschedulable = true }
-            $0.changeNode("w-3") { ($0.unschedulable, $0.cordonOwner) = (true, "run-1") }
+            $0[node: "w-1"].ready = false
+            $0[node: "w-2"].unschedulable = true
+            ($0[node: "w-3"].unschedulable, $0[node: "w-3"].cordonOwner) = (true, "run-1")
         }.check(["w-3", "w-4"], ["foreign-cordon w-2", "node-not-ready w-1"])
     }
 
     @Test func `a cordoned node that suits a pod is named, as to open it is the shortest way`() {
         let plan = plan(of: 3, nodes: ["w-1"]) {
-            for node in ["w-1", "w-3"] { $0.changeNode(node) { $0.labels["disk"] = "ssd" } }
-            $0.changeNode("w-3") { $0.unschedulable = true }
+            for node in ["w-1", "w-3"] { $0[node: node].labels["disk"] = "ssd" }
+            $0[node: "w-3"].unschedulable = true
             $0.addWorkload("db", on: ["w-1", "w-1"]) { $0.nodeSelector = ["disk": "ssd"] }
             $0.addBudget("db", app: "db", .maxUnavailable(.count(1)))
         }
@@ -165,7 +157,7 @@ import Testing
             let cluster = Cluster.with(nodes: 4) {
                 $0.addWorkload("web", on: ["w-1", "w-2", "w-3"])
                 $0.addBudget("web", app: "web", rule)
-                $0.changePod("web-3") { $0.ready = false }
+                $0["web-3"].ready = false
             }
             return plan(cluster, nodes: ["w-1"]).finding(.spentBudget)?.fix
         }
@@ -185,7 +177,7 @@ import Testing
                 }
                 if replicas > 3 {
                     var pod = builder.pods[0]
-                    (pod.id, pod.node, pod.phase, pod.ready) = (ClusterBuilder.id("db-4"), nil, .pending, false)
+                    (pod.id, pod.node, pod.phase, pod.ready) = (shop("db-4"), nil, .pending, false)
                     builder.pods.append(pod)
                 }
                 builder.addBudget("db", app: "db", .minAvailable(.count(minAvailable)))
@@ -235,7 +227,7 @@ import Testing
     @Test func `a cluster of services gets no advice for another system`() {
         let plan = plan(of: 3) {
             $0.addWorkload("files", kind: WorkloadID.serviceKind, on: ["w-1"])
-            $0.changeNode("w-2") { $0.unschedulable = true }
+            $0[node: "w-2"].unschedulable = true
         }
         let outage = "add a replica first, where the number of the Service files is set"
         let findings = ["single-replica w-1: \(outage)", "foreign-cordon w-2: `evenkeel uncordon w-2 --owner nobody`"]
@@ -248,7 +240,7 @@ import Testing
             $0.addWorkload("slow", kind: WorkloadID.serviceKind, on: ["w-2"]) { $0.gracePeriod = 7200 }
             $0.addWorkload("db", kind: WorkloadID.serviceKind, on: ["w-3"]) { $0.nodeAffinity = [inZones("z")] }
             $0.addPod("once", on: "w-4")
-            $0.changeNode("w-5") { $0.unschedulable = true }
+            $0[node: "w-5"].unschedulable = true
         }
         (cluster.terms.pod, cluster.terms.cordoned, cluster.terms.scratch) = ("task", "paused", "anonymous volumes")
         (cluster.terms.excluded, cluster.terms.widening) = ("that its constraints exclude", "change its constraints")
@@ -274,7 +266,7 @@ import Testing
 
     @Test func `a budget without pods and a campaign without nodes are told`() {
         let plan = plan(of: 1, nodes: ["w-9"]) { $0.addBudget("stray", app: "nothing", .minAvailable(.count(1))) }
-        #expect(plan.finding(.emptyBudget)?.budget == ClusterBuilder.id("stray"))
+        #expect(plan.finding(.emptyBudget)?.budget == shop("stray"))
         #expect(plan.finding(.nothingToDo)?.severity == .warning)
         #expect(plan.bounds == Bounds(waves: 0, rounds: 0, evictions: 0))
     }
@@ -284,7 +276,7 @@ import Testing
             $0.addPod("b", on: "w-3")
             $0.addPod("a", on: "w-2")
             $0.addWorkload("solo", on: ["w-4"])
-            $0.changeNode("w-1") { $0.ready = false }
+            $0[node: "w-1"].ready = false
         }
         #expect(plan.findings.map(\.rule) == [.barePod, .barePod, .nodeNotReady, .singleReplica])
         #expect(plan.findings.map(\.node) == ["w-2", "w-3", "w-1", "w-4"])

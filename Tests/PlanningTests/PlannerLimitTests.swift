@@ -5,8 +5,7 @@ import Testing
 
 @Suite struct PlannerLimitTests {
     private func plan(_ cluster: Cluster, _ policy: Policy, purpose: Campaign.Purpose = .service) -> Plan {
-        let (campaign, now) = (Campaign(purpose: purpose), Instant(milliseconds: 0))
-        return Planner(cluster: cluster, policy: policy, campaign: campaign, createdAt: now).plan()
+        hop(cluster, policy, Campaign(purpose: purpose))
     }
 
     @Test(arguments: [
@@ -14,7 +13,7 @@ import Testing
     ])
     func `a zone has no more nodes out than it may`(perZone: CountOrPercent, waves: Int) {
         let cluster = Cluster.with(nodes: 4) { builder in
-            for number in 1...4 { builder.changeNode("w-\(number)") { $0.labels[zoneKey] = number < 4 ? "a" : "b" } }
+            for number in 1...4 { builder[node: "w-\(number)"].labels[zoneKey] = number < 4 ? "a" : "b" }
         }
         let plan = plan(cluster, Policy(maxOut: .count(4), perZone: perZone))
         #expect(plan.waves.count == waves)
@@ -25,7 +24,7 @@ import Testing
     @Test func `a pool has no more nodes out than it may`() {
         let gpu: Set = ["w-1", "w-2", "w-3", "w-4"]
         let cluster = Cluster.with(nodes: 6) { builder in
-            for node in gpu { builder.changeNode(node) { $0.labels["pool"] = "gpu" } }
+            for node in gpu { builder[node: node].labels["pool"] = "gpu" }
         }
         let pool = PoolLimit(selector: LabelSelector(matchLabels: ["pool": "gpu"]), maxOut: .percent(50))
         let plan = plan(cluster, Policy(maxOut: .count(6), pools: [pool]))
@@ -43,19 +42,17 @@ import Testing
     }
 
     @Test func `a leader is the last of the control plane`() {
-        var cluster = Cluster.with(nodes: 0) {
-            for node in ["cp-1", "cp-2", "cp-3"] { $0.addNode(node, isControlPlane: true, version: Version("1.35")) }
-        }
+        var cluster = Cluster.with(nodes: 0) { $0.addControlPlane(version: Version("1.35")) }
         cluster.leaders = ["cp-1"]
-        let plan = plan(cluster, Policy(), purpose: .upgrade(to: Version(major: 1, minor: 36)))
+        let plan = plan(cluster, Policy(), purpose: .upgrade(to: v(36)))
         #expect(plan.waves.map(\.nodes) == [["cp-2"], ["cp-3"], ["cp-1"]])
-        #expect(plan.waves.map(\.version) == Array(repeating: Version(major: 1, minor: 36), count: 3))
+        #expect(plan.waves.map(\.version) == Array(repeating: v(36), count: 3))
     }
 
     @Test func `a replaced node takes nothing back, dead or not`() {
         let cluster = Cluster.with(nodes: 3) {
             $0.addWorkload("web", on: ["w-1", "w-2"])
-            $0.changeNode("w-1") { $0.ready = false }
+            $0[node: "w-1"].ready = false
         }
         let plan = plan(cluster, Policy(), purpose: .replace(node: "w-1", with: "w-3"))
         #expect(plan.waves.map(\.nodes) == [["w-1"]])
@@ -73,8 +70,7 @@ import Testing
             #expect(replaced.finding(.controlPlaneQuorum)?.message.contains("etcd continues to count") == true)
         }
         let drain = Campaign(purpose: .replace(node: "cp-1", with: nil), awaitsUncordon: true)
-        let now = Instant(milliseconds: 0)
-        let drained = Planner(cluster: cluster, policy: Policy(), campaign: drain, createdAt: now).plan()
+        let drained = hop(cluster, Policy(), drain)
         #expect(drained.finding(.controlPlaneQuorum) == nil, "it comes back after a drain by hand")
     }
 
@@ -82,7 +78,7 @@ import Testing
         ("w-9", nil, Finding.Rule.missingNode), ("w-1", "w-9", .missingNode), ("w-1", "w-2", .nodeNotReady),
     ])
     func `a replacement needs both nodes`(node: String, substitute: String?, rule: Finding.Rule) {
-        let cluster = Cluster.with(nodes: 3) { $0.changeNode("w-2") { $0.ready = false } }
+        let cluster = Cluster.with(nodes: 3) { $0[node: "w-2"].ready = false }
         let plan = plan(cluster, Policy(), purpose: .replace(node: node, with: substitute))
         #expect(plan.obstacles.map(\.rule) == [rule])
         #expect(plan.waves.isEmpty)

@@ -22,64 +22,40 @@ import Testing
         }
     }
 
-    @Test(arguments: 1...Thoroughness.cases(8, of: 20))
-    func `the verifier finds nothing`(seed: Int) {
-        for (turn, (cluster, plan)) in plans(seed).enumerated() {
-            #expect(plan.brokenClaims(on: cluster).isEmpty, "seed \(seed), turn \(turn)")
-        }
+    private func expectSound(_ plan: Plan, on cluster: Cluster, _ which: Comment) {
+        #expect(plan.brokenClaims(on: cluster).isEmpty, which)
+        #expect(Set(plan.obstacles.compactMap(\.node) + plan.nodes) == Set(cluster.nodes.map(\.name)), which)
     }
 
     @Test(arguments: 1...Thoroughness.cases(8, of: 20))
-    func `every node is in exactly one wave or has an obstacle`(seed: Int) {
+    func `a plan holds, has each node once or an obstacle for it, and no total below its bound`(seed: Int) {
         for (turn, (cluster, plan)) in plans(seed).enumerated() {
-            let planned = plan.nodes
-            let obstructed = Set(plan.obstacles.compactMap(\.node))
-            #expect(Set(planned).count == planned.count, "seed \(seed), turn \(turn)")
-            #expect(obstructed.isDisjoint(with: planned), "seed \(seed), turn \(turn)")
-            let all = Set(cluster.nodes.map(\.name))
-            #expect(obstructed.union(planned) == all, "seed \(seed), turn \(turn)")
+            let which: Comment = "seed \(seed), turn \(turn)"
+            expectSound(plan, on: cluster, which)
+            #expect(Set(plan.nodes).count == plan.nodes.count, which)
+            #expect(Set(plan.nodes).isDisjoint(with: plan.obstacles.compactMap(\.node)), which)
+            #expect(plan.bounds.waves <= plan.totals.waves, which)
+            #expect(plan.bounds.rounds <= plan.totals.rounds, which)
+            #expect(plan.bounds.evictions <= plan.totals.evictions, which)
         }
     }
 
     @Test(arguments: 1...Thoroughness.cases(4, of: 20))
-    func `with every waiver that findings propose, each node is planned or has an obstacle`(seed: Int) {
+    func `the same arguments give the same plan, and every waiver that it proposes a sound one`(seed: Int) {
+        let again = plans(seed)
         for (turn, (cluster, first)) in plans(seed).enumerated() {
+            #expect(again[turn].plan == first, "seed \(seed), turn \(turn)")
             var plan = first
             // Budgets come before the pods that they hold.
             for _ in 0..<2 {
                 var policy = plan.policy
-                for finding in plan.obstacles {
-                    guard let subject = finding.subject else { continue }
-                    let end = Instant(milliseconds: 1)
-                    policy.waivers.append(Waiver(rule: finding.rule, subject: subject, reason: "agreed", expires: end))
+                policy.waivers += plan.obstacles.compactMap { found in
+                    found.subject.map { Waiver(found.rule, $0, until: 1) }
                 }
-                var planner = Planner(
-                    cluster: cluster,
-                    policy: policy,
-                    campaign: plan.campaign,
-                    createdAt: plan.createdAt
-                )
-                planner.effort = 6
-                plan = planner.plan()
-                let told = Set(plan.obstacles.compactMap(\.node)).union(plan.nodes)
-                #expect(told == Set(cluster.nodes.map(\.name)), "seed \(seed), turn \(turn)")
-                #expect(plan.brokenClaims(on: cluster).isEmpty, "seed \(seed), turn \(turn)")
+                plan = hop(cluster, policy, plan.campaign, effort: 6)
+                expectSound(plan, on: cluster, "seed \(seed), turn \(turn)")
             }
         }
-    }
-
-    @Test(arguments: 1...Thoroughness.cases(8, of: 20))
-    func `no total is below its bound`(seed: Int) {
-        for (turn, (_, plan)) in plans(seed).enumerated() {
-            #expect(plan.bounds.waves <= plan.totals.waves, "seed \(seed), turn \(turn)")
-            #expect(plan.bounds.rounds <= plan.totals.rounds, "seed \(seed), turn \(turn)")
-            #expect(plan.bounds.evictions <= plan.totals.evictions, "seed \(seed), turn \(turn)")
-        }
-    }
-
-    @Test(arguments: 1...Thoroughness.cases(4, of: 20))
-    func `the same arguments give the same plan`(seed: Int) {
-        #expect(plans(seed).map(\.plan) == plans(seed).map(\.plan))
     }
 
     @Test(.thorough) func `the seeds make clusters with waves, with obstacles and with several rounds`() {

@@ -40,8 +40,7 @@ import Testing
 
     @Test func `a spread that every other node would break is named with its skew`() {
         plan(of: 2) {
-            let spread = TopologySpread(maxSkew: 1, topologyKey: hostKey, selector: selector(app: "web"))
-            $0.addWorkload("web", on: ["w-1", "w-2"]) { $0.topologySpread = [spread] }
+            $0.addWorkload("web", on: ["w-1", "w-2"]) { $0.topologySpread = [evenly("web", over: hostKey)] }
         }.check(["w-1", "w-2"], ["topology-spread w-1: a skew of 1 over \(hostKey)", "topology-spread w-2"])
     }
 
@@ -57,7 +56,7 @@ import Testing
         plan(of: 2, nodes: ["w-1", "w-7"]) {
             $0.addWorkload("batch", kind: "Job", on: ["w-1", "w-1"])
             $0.addWorkload("web", on: ["w-1", "w-1"])
-            $0.changePod("web-2") { ($0.node, $0.phase) = (nil, .pending) }
+            ($0["web-2"].node, $0["web-2"].phase) = (nil, .pending)
         }.check(
             ["w-1"],
             [
@@ -105,15 +104,15 @@ import Testing
     @Test func `nobody moves beside a pod that is on its way out`() {
         let plan = plan(of: 4, nodes: ["w-1"]) {
             $0.addWorkload("cache", on: ["w-2", "w-3"], replicas: 1)
-            $0.changePod("cache-1") { $0.terminating = true }
-            $0.addWorkload("big", on: ["w-3"], requests: Resources(cpu: 3000, pods: 1))
+            $0["cache-1"].terminating = true
+            $0.addWorkload("big", on: ["w-3"], cpu: 3000)
             $0.addWorkload("app", on: ["w-1"]) { $0.podAffinity = [term("cache", hostKey)] }
         }
         #expect(plan.waves.flatMap(\.moves).allSatisfy { $0.to != "w-2" })
     }
 
     @Test func `what was odd in the snapshot is said, each sort once`() {
-        let lost = (1...3).map { SourceNote.unknownNode(pod: ClusterBuilder.id("p-\($0)"), node: "w-9") }
+        let lost = (1...3).map { SourceNote.unknownNode(pod: shop("p-\($0)"), node: "w-9") }
         let nodes = Cluster.with(nodes: 2).nodes
         let cluster = Cluster(nodes: nodes, pods: [], notes: lost + [.duplicate(object: "Node w-1")])
         let odd = plan(cluster, nodes: ["w-1"]).findings.filter { $0.rule == .oddObject }
@@ -128,8 +127,7 @@ import Testing
         var scenario = PlacementScenario()
         (scenario.volumes, scenario.missingKinds) = (volumes, missing)
         scenario.builder.addWorkload("db", on: ["w-1", "w-1"]) { $0.claims = ["data"] }
-        let full = Resources(cpu: 3000, pods: 1)
-        scenario.builder.addWorkload("full", kind: "DaemonSet", on: ["w-2"], requests: full)
+        scenario.builder.addWorkload("full", kind: "DaemonSet", on: ["w-2"], cpu: 3000)
         return plan(scenario.cluster, defaultBudget: nil, nodes: ["w-1"])
     }
 
@@ -142,14 +140,12 @@ import Testing
     }
 
     @Test func `pods on one volume stay together, and a local one pins them`() {
-        let data = ClusterBuilder.id("data")
+        let data = shop("data")
         let moves = database([Volume(claim: data, binding: .bound(volume: "pv"), attachesToOneNode: true)])
             .waves.flatMap(\.moves)
         #expect(moves.count == 2)
         #expect(Set(moves.map(\.to)).count == 1)
-        let here = LabelSelector.Requirement(key: hostKey, operator: .in, values: ["w-1"])
-        var local = Volume(claim: data, binding: .bound(volume: "pv"), isLocal: true)
-        local.nodeAffinity = [NodeSelectorTerm(matchExpressions: [here])]
+        let local = Volume(claim: data, binding: .bound(volume: "pv"), nodeAffinity: [onHosts("w-1")], isLocal: true)
         let finding = database([local]).finding(.volume)
         #expect(finding?.message.contains("lies on w-1 itself, and none of 4 other nodes reaches it") == true)
     }

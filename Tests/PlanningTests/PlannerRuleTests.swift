@@ -14,14 +14,7 @@ import Testing
     }
 
     private func plan(_ puzzle: RulePuzzle, _ cluster: Cluster) -> Plan {
-        var planner = Planner(
-            cluster: cluster,
-            policy: puzzle.policy,
-            campaign: Campaign(purpose: .service),
-            createdAt: Instant(milliseconds: 0)
-        )
-        planner.effort = 2
-        return planner.plan()
+        hop(cluster, puzzle.policy, Campaign(purpose: .service), effort: 2)
     }
 
     @Test(arguments: blocks)

@@ -17,9 +17,18 @@ func plan(
     let purpose: Campaign.Purpose =
         replaced.map { .replace(node: $0, with: nil) } ?? target.map { .upgrade(to: $0) } ?? .service
     let policy = Policy(maxOut: .count(maxOut), oneZoneAtATime: oneZoneAtATime, defaultBudget: defaultBudget)
-    let campaign = Campaign(purpose: purpose, nodeNames: nodes)
-    let now = Instant(milliseconds: 0)
-    var planner = Planner(cluster: cluster, policy: policy, campaign: campaign, createdAt: now)
+    return hop(cluster, policy, Campaign(purpose: purpose, nodeNames: nodes), effort: effort)
+}
+
+/// By the planner of one hop, without what that of a campaign adds.
+func hop(
+    _ cluster: Cluster,
+    _ policy: Policy,
+    _ campaign: Campaign,
+    at now: Int64 = 0,
+    effort: Int = Planner.thorough
+) -> Plan {
+    var planner = Planner(cluster: cluster, policy: policy, campaign: campaign, createdAt: Instant(milliseconds: now))
     planner.effort = effort
     return planner.plan()
 }
@@ -94,15 +103,14 @@ func campaignPlan(
     run: String? = nil
 ) -> Plan {
     let now = Instant(milliseconds: now)
-    let planner = CampaignPlanner(
+    return CampaignPlanner(
         cluster: cluster,
         policy: policy,
         campaign: campaign,
         playbook: playbook,
         createdAt: now,
         run: run
-    )
-    return planner.plan()
+    ).plan()
 }
 
 extension Waiver {
@@ -143,17 +151,17 @@ struct PlannerRandomCluster {
         let name = serversCarry ? "x" : "cp"
         for number in 0..<members { builder.addNode("\(name)-\(number)", zone: "z-\(number)", isControlPlane: true) }
         if serversCarry {
-            for number in 0..<members { builder.changeNode("x-\(number)") { $0.taints = [] } }
+            for number in 0..<members { builder[node: "x-\(number)"].taints = [] }
             for number in 0..<(1 + below(4)) { builder.addWorkload("early-\(number)", on: ["x-\(below(3))"]) }
         }
         let workers = 4 + below(7 - members)
         for number in 0..<workers { builder.addNode("w-\(number)", zone: "z-\(below(3))") }
         for number in 0..<(2 + below(5)) { addWorkload("app-\(number)", workers: workers) }
         if below(4) == 0 { builder.addPod("bare", on: "w-\(below(workers))") }
-        if below(4) == 0 { builder.changeNode("w-0") { $0.unschedulable = true } }
-        if below(6) == 0 { builder.changeNode("w-1") { $0.ready = false } }
-        if below(4) == 0, let pod = builder.pods.first?.id.name { builder.changePod(pod) { $0.ready = false } }
-        if below(5) == 0, let pod = builder.pods.last?.id.name { builder.changePod(pod) { $0.terminating = true } }
+        if below(4) == 0 { builder[node: "w-0"].unschedulable = true }
+        if below(6) == 0 { builder[node: "w-1"].ready = false }
+        if below(4) == 0, let pod = builder.pods.first?.id.name { builder[pod].ready = false }
+        if below(5) == 0, let pod = builder.pods.last?.id.name { builder[pod].terminating = true }
         return builder.cluster
     }
 
@@ -161,7 +169,7 @@ struct PlannerRandomCluster {
         let places = (0...below(4)).map { _ in "w-\(below(workers))" }
         let kind = ["Deployment", "StatefulSet", "DaemonSet", "Deployment"][below(4)]
         let cpu = Int64(200 + 200 * below(5))
-        builder.addWorkload(name, kind: kind, on: places, requests: Resources(cpu: cpu, pods: 1))
+        builder.addWorkload(name, kind: kind, on: places, cpu: cpu)
         switch below(6) {
         case 0: builder.addBudget(name, app: name, .minAvailable(.count(below(places.count + 1))))
         case 1: builder.addBudget(name, app: name, .maxUnavailable(.percent(50)))

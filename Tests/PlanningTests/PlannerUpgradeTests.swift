@@ -5,7 +5,7 @@ import Testing
 
 /// Upgrades to v1.36 by one hop.
 @Suite struct PlannerUpgradeTests {
-    private static let target = Version(major: 1, minor: 36)
+    private static let target = v(36)
 
     /// - Parameters:
     ///   - controlPlane: the versions of `cp-1`, `cp-2`, …
@@ -84,14 +84,14 @@ import Testing
 
     @Test func `a control-plane node without room keeps the workers too`() {
         let plan = plan("1.35.0", "1.35.0 1.35.0") {
-            $0.addWorkload("api", on: ["cp-1"], requests: Resources(cpu: 3000, pods: 1))
-            $0.addWorkload("web", on: ["w-1", "w-2"], requests: Resources(cpu: 3000, pods: 1))
+            $0.addWorkload("api", on: ["cp-1"], cpu: 3000)
+            $0.addWorkload("web", on: ["w-1", "w-2"], cpu: 3000)
         }
         plan.check([], ["no-room cp-1", "control-plane-first w-1", "control-plane-first w-2"])
     }
 
     @Test func `a member that is down costs the others the quorum, and a single one goes with a warning`() {
-        let plan = plan("1.35.0 1.35.0 1.35.0", "", to: nil) { $0.changeNode("cp-3") { $0.ready = false } }
+        let plan = plan("1.35.0 1.35.0 1.35.0", "", to: nil) { $0[node: "cp-3"].ready = false }
         plan.check([], ["control-plane-quorum cp-1: only 1 of 3", "control-plane-quorum cp-2"])
         self.plan("1.35.0", "", to: nil).check(["cp-1"], ["control-plane-quorum cp-1: warning"])
     }

@@ -64,8 +64,8 @@ import Testing
 
     @Test func `a workload of one pod is not down for want of room, which can be mended`() {
         plan(of: 2, nodes: ["w-1"]) {
-            $0.changeNode("w-1") { $0.allocatable.cpu = 8000 }
-            $0.addWorkload("big", on: ["w-1"], requests: Resources(cpu: 6000, pods: 1))
+            $0[node: "w-1"].allocatable.cpu = 8000
+            $0.addWorkload("big", on: ["w-1"], cpu: 6000)
         }.check([], ["no-room w-1"])
     }
 
@@ -80,7 +80,7 @@ import Testing
     @Test func `a step of a workflow that waits for its node is away, and no service is down`() throws {
         let plan = plan(of: 2, nodes: ["w-1"]) {
             $0.addPinned("etl", kind: "Workflow", on: ["w-1"])
-            $0.changePod("etl-1") { $0.endsByItself = true }
+            $0["etl-1"].endsByItself = true
         }
         let finding = try #require(plan.finding(.pinnedPod))
         #expect(finding.outage == nil && finding.workload == nil)
@@ -91,9 +91,8 @@ import Testing
     @Test(arguments: [Finding.Rule.pinnedPod, .noRoom])
     func `a waived obstacle tells how long the only pod of a workload is down`(rule: Finding.Rule) {
         let cluster = Cluster.with(nodes: 2) {
-            let most = Resources(cpu: 3000, pods: 1)
-            $0.addWorkload("db", on: ["w-1"], requests: most) { if rule == .pinnedPod { $0.pin() } }
-            if rule == .noRoom { $0.addWorkload("web", on: ["w-2"], requests: most) }
+            $0.addWorkload("db", on: ["w-1"], cpu: 3000) { if rule == .pinnedPod { $0.pin() } }
+            if rule == .noRoom { $0.addWorkload("web", on: ["w-2"], cpu: 3000) }
         }
         let campaign = Campaign(purpose: .service, nodeNames: ["w-1"])
         let plan = campaignPlan(cluster, Policy(waivers: [Waiver(rule, "shop/db")]), campaign)
@@ -104,7 +103,7 @@ import Testing
     @Test(arguments: ["run-1", "kim@bastion"]) func `no pod waits for a node that others keep cordoned`(owner: String) {
         let cluster = Cluster.with(nodes: 2) {
             $0.addPinned("db", on: ["w-1"])
-            $0.changeNode("w-1") { node in (node.unschedulable, node.cordonOwner) = (true, owner) }
+            ($0[node: "w-1"].unschedulable, $0[node: "w-1"].cordonOwner) = (true, owner)
         }
         let policy = Policy(waivers: [Waiver(.foreignCordon, "w-1")])
         let campaign = Campaign(purpose: .service, nodeNames: ["w-1"])
@@ -143,9 +142,4 @@ extension ClusterBuilder {
         addWorkload(name, kind: kind, on: places) { $0.pin() }
         if let allowed { addBudget(name, app: name, .maxUnavailable(.count(allowed))) }
     }
-}
-
-extension Pod {
-    /// Lets it run on its own node only.
-    mutating func pin() { nodeSelector = [hostKey: node ?? ""] }
 }

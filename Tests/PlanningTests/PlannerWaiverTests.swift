@@ -4,7 +4,6 @@ import Testing
 @testable import Planning
 
 @Suite struct PlannerWaiverTests {
-    private static let now = Instant(milliseconds: 1_000)
 
     private func plan(
         _ cluster: Cluster,
@@ -14,8 +13,7 @@ import Testing
         nodes: [String]? = ["w-1"]
     ) -> Plan {
         let policy = Policy(maxOut: .count(2), waivers: waivers.map { Waiver($0, $1, until: expires) })
-        let campaign = Campaign(purpose: purpose, nodeNames: nodes)
-        return Planner(cluster: cluster, policy: policy, campaign: campaign, createdAt: Self.now).plan()
+        return hop(cluster, policy, Campaign(purpose: purpose, nodeNames: nodes), at: 1_000)
     }
 
     /// A way to be stuck, the waiver that helps, and where the pod ends up.
@@ -40,7 +38,7 @@ import Testing
         },
         Case(rule: .unhealthyPods, subject: "shop/web", target: "w-2") {
             $0.addWorkload("web", on: ["w-1", "w-2", "w-2"])
-            for pod in ["web-1", "web-2"] { $0.changePod(pod) { $0.ready = false } }
+            for pod in ["web-1", "web-2"] { $0[pod].ready = false }
             $0.addBudget("web", app: "web", .minAvailable(.count(2)))
         },
         Case(rule: .twoBudgets, subject: "shop/web-1", target: "w-2") { addUnderTwoBudgets(replicas: 2, &$0) },
@@ -55,11 +53,11 @@ import Testing
             }
         },
         Case(rule: .noRoom, subject: "shop/big-1", target: "w-1") {
-            $0.addWorkload("big", on: ["w-1"], requests: Resources(cpu: 3000, pods: 1))
-            $0.addWorkload("full", kind: "DaemonSet", on: ["w-2"], requests: Resources(cpu: 3000, pods: 1))
+            $0.addWorkload("big", on: ["w-1"], cpu: 3000)
+            $0.addWorkload("full", kind: "DaemonSet", on: ["w-2"], cpu: 3000)
         },
-        Case(rule: .foreignCordon, subject: "w-1") { $0.changeNode("w-1") { $0.unschedulable = true } },
-        Case(rule: .nodeNotReady, subject: "w-1") { $0.changeNode("w-1") { $0.ready = false } },
+        Case(rule: .foreignCordon, subject: "w-1") { $0[node: "w-1"].unschedulable = true },
+        Case(rule: .nodeNotReady, subject: "w-1") { $0[node: "w-1"].ready = false },
     ]
 
     @Test(arguments: cases)
@@ -88,7 +86,7 @@ import Testing
     /// nobody asked for it.
     @Test(arguments: [nil, 1, 2]) func `where a budget has to allow more no waiver is proposed`(own: Int?) {
         let cluster = Cluster.with(nodes: 2) {
-            $0.changeNode("w-1") { $0.labels["gpu"] = "yes" }
+            $0[node: "w-1"].labels["gpu"] = "yes"
             $0.addWorkload("ai", on: ["w-1", "w-1"]) { $0.nodeSelector = ["gpu": "yes"] }
             if let own { $0.addBudget("ai", app: "ai", .maxUnavailable(.count(own))) }
         }
@@ -101,11 +99,7 @@ import Testing
     @Test(arguments: [true, false])
     func `a pod that has outgrown its node cannot wait for it, by no waiver either`(isWaived: Bool) {
         let cluster = Cluster.with(nodes: 2) {
-            $0.addWorkload("big", on: ["w-1"]) { pod in
-                var next = pod
-                next.requests.cpu = 6000
-                pod.successor = .other(next)
-            }
+            $0.addWorkload("big", on: ["w-1"]) { $0.renew { $0.requests.cpu = 6000 } }
         }
         let plan = plan(cluster, isWaived ? [(.noRoom, "shop/big")] : [])
         #expect(plan.nodes.isEmpty)
@@ -119,11 +113,9 @@ import Testing
     func `no waiver lets a pod wait for a node that does not take it back`(change: String) throws {
         let cluster = Cluster.with(nodes: 2) {
             $0.addWorkload("db", on: ["w-1"]) { $0.nodeSelector = ["pool": "db"] }
-            $0.changeNode("w-1") { node in
-                if change != "label" { node.labels["pool"] = "db" }
-                if change == "taint" { node.taints = [Taint(key: "new", effect: .noSchedule)] }
-                if change == "cordon" { node.unschedulable = true }
-            }
+            if change != "label" { $0[node: "w-1"].labels["pool"] = "db" }
+            if change == "taint" { $0[node: "w-1"].taints = [Taint(key: "new", effect: .noSchedule)] }
+            if change == "cordon" { $0[node: "w-1"].unschedulable = true }
         }
         var plan = plan(cluster, [(.pinnedPod, "shop/db"), (.foreignCordon, "w-1")])
         let obstacle = try #require(plan.obstacles.first)
@@ -135,8 +127,7 @@ import Testing
         ]
         #expect(obstacle.message.hasSuffix("it cannot wait for \(causes[change] ?? "")"), "\(obstacle.message)")
         // The verifier judges for itself.
-        let move = Move(pod: ClusterBuilder.id("db-1"), from: "w-1", to: "w-1")
-        plan.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move])]
+        plan.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move("db-1", "w-1", "w-1")])]
         let faults: [String: BrokenClaim.TargetFault] = [
             "label": .nodeSelector, "taint": .taint(Taint(key: "new", effect: .noSchedule)), "cordon": .unschedulable,
         ]
@@ -179,8 +170,8 @@ import Testing
 
     @Test func `a pod that waits holds its node's room again afterwards`() {
         let cluster = Cluster.with(nodes: 2) {
-            $0.addWorkload("db", on: ["w-1"], requests: Resources(cpu: 3000, pods: 1)) { $0.pin() }
-            $0.addWorkload("web", on: ["w-2"], requests: Resources(cpu: 3000, pods: 1))
+            $0.addWorkload("db", on: ["w-1"], cpu: 3000) { $0.pin() }
+            $0.addWorkload("web", on: ["w-2"], cpu: 3000)
         }
         let plan = plan(cluster, [(.pinnedPod, "shop/db-1")], nodes: nil)
         #expect(plan.nodes == ["w-1"])

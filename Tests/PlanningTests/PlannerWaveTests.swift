@@ -56,7 +56,7 @@ import Testing
             for (pool, places) in [("a", ["w-1", "w-2", "w-3"]), ("b", ["w-4", "w-5"])] {
                 builder.addWorkload(pool, on: places) { $0.nodeSelector = ["pool": pool] }
             }
-            for number in 1...6 { builder.changeNode("w-\(number)") { $0.labels["pool"] = number > 3 ? "b" : "a" } }
+            for number in 1...6 { builder[node: "w-\(number)"].labels["pool"] = number > 3 ? "b" : "a" }
         }
         #expect(plan.totals.waves == waves)
     }
@@ -66,11 +66,11 @@ import Testing
             $0.addWorkload("agent", kind: "DaemonSet", on: ["w-1", "w-2"])
             $0.addWorkload("job", kind: "Job", on: ["w-1"]) { $0.phase = .succeeded }
             $0.addPod("kube-proxy", on: "w-1")
-            $0.changePod("kube-proxy") { $0.isMirror = true }
+            $0["kube-proxy"].isMirror = true
             $0.addWorkload("old", on: ["w-1"]) { $0.terminating = true }
             $0.addWorkload("web", kind: "Job", on: ["w-1"])
         }
-        #expect(plan.waves.flatMap(\.moves) == [Move(pod: ClusterBuilder.id("web-1"), from: "w-1", to: "w-2")])
+        #expect(plan.waves.flatMap(\.moves) == [Move(pod: shop("web-1"), from: "w-1", to: "w-2")])
     }
 
     @Test func `the nodes of a wave stand in one zone where asked`() {
@@ -83,9 +83,7 @@ import Testing
     }
 
     @Test func `control-plane nodes leave alone and before the workers`() {
-        let plan = plan(of: 3, maxOut: 3) { builder in
-            for number in 1...3 { builder.addNode("cp-\(number)", isControlPlane: true) }
-        }
+        let plan = plan(of: 3, maxOut: 3) { builder in builder.addControlPlane() }
         #expect(plan.waves.map(\.nodes) == [["cp-1"], ["cp-2"], ["cp-3"], ["w-1", "w-2", "w-3"]])
         #expect(plan.waves[0].reason == "control plane first, one at a time")
         #expect(plan.waves[3].reason == "3 of 3 allowed out")
@@ -94,7 +92,7 @@ import Testing
 
     @Test func `without a spare node, only the pods of the first worker move twice, and no plan can do with less`() {
         let plan = plan(of: 8) { builder in
-            for number in 1...3 { builder.addNode("cp-\(number)", isControlPlane: true) }
+            builder.addControlPlane()
             for number in 1...8 { builder.addWorkload("app-\(number)", on: ["w-\(number)", "w-\(number % 8 + 1)"]) }
         }
         #expect(plan.totals.evictions == 18)
@@ -103,8 +101,8 @@ import Testing
 
     @Test func `what does not fit at first fits once a wave has made room`() {
         let plan = plan(of: 3) {
-            $0.addWorkload("big", on: ["w-1"], requests: Resources(cpu: 3500, pods: 1))
-            $0.addWorkload("small", on: ["w-2", "w-3"], requests: Resources(cpu: 1000, pods: 1))
+            $0.addWorkload("big", on: ["w-1"], cpu: 3500)
+            $0.addWorkload("small", on: ["w-2", "w-3"])
         }
         #expect(plan.nodes.sorted() == ["w-1", "w-2", "w-3"] && plan.nodes.first != "w-1")
     }
@@ -114,10 +112,9 @@ import Testing
         let plan = plan(of: 2, nodes: ["w-1"]) { builder in
             let small = Resources(cpu: 2000, memory: 1 << 33, pods: 10, extended: ["example.com/gpu": 1])
             builder.addNode("w-3", allocatable: small)
-            builder.changeNode("w-2") { $0.allocatable = Resources(cpu: 9000, memory: 1 << 33, pods: 10) }
-            builder.addWorkload("big", on: ["w-1"], requests: Resources(cpu: 2000, pods: 1))
-            let gpu = Resources(cpu: 100, pods: 1, extended: ["example.com/gpu": 1])
-            builder.addWorkload("gpu", on: ["w-1"], requests: gpu)
+            builder[node: "w-2"].allocatable = Resources(cpu: 9000, memory: 1 << 33, pods: 10)
+            builder.addWorkload("big", on: ["w-1"], cpu: 2000)
+            builder.addWorkload("gpu", on: ["w-1"], cpu: 100) { $0.requests.extended = ["example.com/gpu": 1] }
         }
         #expect(plan.waves.first?.moves.map(\.to).sorted() == ["w-2", "w-3"])
         #expect(plan.obstacles.isEmpty)
@@ -137,9 +134,9 @@ import Testing
     @Test func `a full node leaves before lighter ones, while room is still in one piece`() {
         let plan = plan(of: 5) {
             for node in ["w-1", "w-2", "w-3"] {
-                $0.addWorkload("web-\(node)", on: [node, node], requests: Resources(cpu: 1000, pods: 1))
+                $0.addWorkload("web-\(node)", on: [node, node])
             }
-            $0.addWorkload("db", on: ["w-4"], requests: Resources(cpu: 3500, pods: 1))
+            $0.addWorkload("db", on: ["w-4"], cpu: 3500)
         }
         #expect(plan.waves.prefix(2).map(\.nodes) == [["w-5"], ["w-4"]])
         #expect(plan.totals.evictions == 7)
@@ -149,8 +146,8 @@ import Testing
         let plan = plan(of: 0, maxOut: 2) {
             for node in ["cp-1", "cp-2", "cp-3"] {
                 $0.addNode(node, isControlPlane: true)
-                $0.changeNode(node) { $0.taints = [] }
-                $0.addWorkload("app-\(node)", on: [node], requests: Resources(cpu: 1500, pods: 1))
+                $0[node: node].taints = []
+                $0.addWorkload("app-\(node)", on: [node], cpu: 1500)
             }
         }
         #expect(plan.waves.map(\.nodes.count) == [1, 1, 1])
@@ -158,8 +155,8 @@ import Testing
 
     @Test func `the largest pod is evicted first, before small ones have taken its place`() {
         let plan = plan(of: 3, nodes: ["w-1"]) {
-            $0.addWorkload("a-small", on: ["w-1"], requests: Resources(cpu: 500, pods: 1))
-            $0.addWorkload("z-big", on: ["w-1"], requests: Resources(cpu: 3000, pods: 1))
+            $0.addWorkload("a-small", on: ["w-1"], cpu: 500)
+            $0.addWorkload("z-big", on: ["w-1"], cpu: 3000)
         }
         #expect(plan.waves.first?.moves.map(\.pod.name) == ["z-big-1", "a-small-1"])
     }

@@ -11,7 +11,7 @@ struct PrimaryTests {
         Cluster.with(nodes: 6) { builder in
             let others = ["w-1", "w-2", "w-3", "w-4"].filter { $0 != node }
             builder.addWorkload("pg", kind: "StatefulSet", on: [node] + others)
-            builder.changePod("pg-1") { $0.leads = true }
+            builder["pg-1"].leads = true
             builder.addWorkload("web", on: ["w-5", "w-6"])
         }
     }
@@ -37,10 +37,10 @@ struct PrimaryTests {
         var cluster = Cluster.with(nodes: 0) { builder in
             for name in names {
                 builder.addNode(name, isControlPlane: true)
-                builder.changeNode(name) { $0.taints = [] }
+                builder[node: name].taints = []
             }
             builder.addWorkload("pg", kind: "StatefulSet", on: names)
-            builder.changePod("pg-1") { $0.leads = true }
+            builder["pg-1"].leads = true
         }
         cluster.leaders = leaders
         let plan = plan(cluster)
@@ -51,7 +51,7 @@ struct PrimaryTests {
     @Test func `where all pods say that they lead, none of them does`() {
         let cluster = Cluster.with(nodes: 3) { builder in
             builder.addWorkload("cache", on: ["w-1", "w-2"])
-            for pod in ["cache-1", "cache-2"] { builder.changePod(pod) { $0.leads = true } }
+            for pod in ["cache-1", "cache-2"] { builder[pod].leads = true }
         }
         #expect(!plan(cluster).waves.contains { $0.reason.contains("leads there") })
     }

@@ -34,7 +34,7 @@ struct RebalancingTests {
     @Test func `nodes that are about as full as each other are left alone`() {
         let cluster = Cluster.with(nodes: 2) { builder in
             builder.addWorkload("a", on: ["w-1", "w-2"])
-            builder.addWorkload("b", on: ["w-1", "w-2"], requests: Resources(cpu: 200, pods: 1))
+            builder.addWorkload("b", on: ["w-1", "w-2"], cpu: 200)
         }
         #expect(moves(cluster).isEmpty)
     }
@@ -52,7 +52,7 @@ struct RebalancingTests {
         let cluster = Cluster.with(nodes: 2) { builder in
             builder.addWorkload("single", on: ["w-1"])
             builder.addWorkload("other", on: ["w-1"])
-            builder.changePod("single-1") { $0.startsFirst = true }
+            builder["single-1"].startsFirst = true
         }
         #expect(moves(cluster).map(\.pod.name) == ["single-1"])
     }
@@ -71,8 +71,8 @@ struct RebalancingTests {
             pods { $0.hold = "2026-12-24" }, pods { $0.caveats = [.gate("wait")] }, pods { $0.terminating = true },
             pods { $0.pin() }, budgets([""], .minAvailable(.count(2))),
             budgets(["1", "2"], .maxUnavailable(.count(1))),
-            { $0.changeNode("w-3") { $0.taints = [Taint(key: "gpu", effect: .noSchedule)] } },
-            { $0.changeNode("w-3") { $0.unschedulable = true } },
+            { $0[node: "w-3"].taints = [Taint(key: "gpu", effect: .noSchedule)] },
+            { $0[node: "w-3"].unschedulable = true },
         ]
         for (number, change) in changes.enumerated() {
             #expect(moves(afterCampaign(change)).isEmpty, "change \(number)")

@@ -90,83 +90,51 @@ struct RulePuzzle {
         }
     }
 
-    var policy: Policy {
-        Policy(maxOut: .count(maxOut), perZone: perZone.map { .count($0) }, defaultBudget: nil)
-    }
+    var policy: Policy { Policy(maxOut: .count(maxOut), perZone: perZone.map { .count($0) }, defaultBudget: nil) }
 
     var cluster: Cluster {
         var builder = ClusterBuilder()
         let names = Dictionary(uniqueKeysWithValues: zones.indices.map { ("w-\($0)", $0) })
         let offer = Resources(cpu: Int64(Self.capacity) * 1000, pods: 10)
         for (node, zone) in zones.enumerated() { builder.addNode("w-\(node)", zone: "z-\(zone)", allocatable: offer) }
-        var volumes: [Volume] = []
-        var claims: [PodID: [String: Int64]] = [:]
         for (number, value) in apps.enumerated() {
             let name = "app-\(number)"
             let places = app.indices.filter { app[$0] == number }.map { "w-\(home[$0])" }
-            let size = Resources(cpu: Int64(value.size) * 1000, pods: 1)
-            builder.addWorkload(name, on: places, requests: size)
+            builder.addWorkload(name, on: places, cpu: Int64(value.size) * 1000)
             builder.addBudget(name, app: name, .maxUnavailable(.count(value.allowed)))
             for index in builder.pods.indices where builder.pods[index].labels["app"] == name {
                 rule(value, name, &builder.pods[index])
                 let pod = builder.pods[index].id
                 if value.hasDisk {
                     builder.pods[index].claims.append(pod.name)
-                    volumes.append(
-                        Volume(claim: pod, binding: .bound(volume: pod.name), attachesToOneNode: true, driver: "disk")
+                    let binding = Volume.Binding.bound(volume: pod.name)
+                    builder.volumes.append(
+                        Volume(claim: pod, binding: binding, attachesToOneNode: true, driver: "disk")
                     )
                 }
-                if value.hasDevice { claims[pod] = ["card": 1] }
+                if value.hasDevice { builder.devices.claims[pod] = ["card": 1] }
                 if let template = value.template {
-                    var next = builder.pods[index]
-                    next.requests.cpu = Int64(template) * 1000
-                    builder.pods[index].successor = .other(next)
+                    builder.pods[index].renew { $0.requests.cpu = Int64(template) * 1000 }
                 }
             }
             if let zone = value.volumeZone {
-                volumes.append(
-                    Volume(
-                        claim: ClusterBuilder.id(name),
-                        binding: .bound(volume: name),
-                        topology: [Topology.zone.rawValue: ["z-\(zone)"]]
-                    )
-                )
+                let zones: [String: Set<String>] = [zoneKey: ["z-\(zone)"]]
+                builder.volumes.append(Volume(claim: shop(name), binding: .bound(volume: name), topology: zones))
             }
         }
-        return Cluster(
-            nodes: builder.nodes,
-            pods: builder.pods,
-            // A workload of which one pod is wanted is not to be down for want of room; that rule is tried by itself.
-            workloads: builder.workloads.map { $0.replicas == 1 ? Workload(id: $0.id) : $0 },
-            budgets: builder.budgets,
-            volumes: volumes,
-            volumeLimits: diskLimit.map { limit in names.mapValues { _ in ["disk": limit] } } ?? [:],
-            devices: Devices(
-                offers: devices.isEmpty ? [:] : names.mapValues { ["card": Int64(devices[$0])] },
-                claims: claims
-            )
-        )
+        // A workload of which one pod is wanted is not to be down for want of room; that rule is tried by itself.
+        builder.workloads = builder.workloads.map { $0.replicas == 1 ? Workload(id: $0.id) : $0 }
+        if let diskLimit { builder.volumeLimits = names.mapValues { _ in ["disk": diskLimit] } }
+        if !devices.isEmpty { builder.devices.offers = names.mapValues { ["card": Int64(devices[$0])] } }
+        return builder.cluster
     }
 
     private func rule(_ value: App, _ name: String, _ pod: inout Pod) {
-        func term(_ rule: (app: Int, topology: Topology)) -> PodAffinityTerm {
-            PodAffinityTerm(
-                selector: LabelSelector(matchLabels: ["app": "app-\(rule.app)"]),
-                namespaces: [ClusterBuilder.namespace],
-                topologyKey: rule.topology.rawValue
-            )
-        }
-        pod.podAntiAffinity = value.avoids.map { [term($0)] } ?? []
-        pod.podAffinity = value.needs.map { [term($0)] } ?? []
+        pod.podAntiAffinity = value.avoids.map { [term("app-\($0.app)", $0.topology.rawValue)] } ?? []
+        pod.podAffinity = value.needs.map { [term("app-\($0.app)", $0.topology.rawValue)] } ?? []
         if let topology = value.spread {
-            pod.topologySpread = [
-                TopologySpread(
-                    maxSkew: 1,
-                    topologyKey: topology.rawValue,
-                    selector: LabelSelector(matchLabels: ["app": name]),
-                    nodeTaintsPolicy: value.honorsTaints ? .honor : .ignore
-                )
-            ]
+            pod.topologySpread = [evenly(name, over: topology.rawValue)]
+            pod.topologySpread[0].nodeTaintsPolicy = value.honorsTaints ? .honor : .ignore
         }
         if value.bindsPort { pod.hostPorts = [HostPort(port: 80)] }
         if value.volumeZone != nil { pod.claims = [name] }

@@ -41,7 +41,7 @@ struct VerifierAdmissionTests {
     }
 
     @Test func `a node that somebody else has cordoned holds nobody up`() {
-        let cluster = Cluster.with(nodes: 3) { $0.changeNode("w-1") { $0.unschedulable = true } }
+        let cluster = Cluster.with(nodes: 3) { $0[node: "w-1"].unschedulable = true }
         #expect(admissible(["w-1", "w-2"], in: cluster) == ["w-2"])
     }
 }

@@ -15,14 +15,13 @@ struct VerifierAffinityTests {
     }
 
     static let grounds: [PlacementCase] = [
-        moving("the fellow's node lacks the key", ["web-1": "w-1>w-4", "db-1": "w-3"], lonely("web-1", "w-4", "b")) {
+        moving("the fellow's node lacks the key", ["web-1": "w-1>w-4", "db-1": "w-3"]) {
             $0["web-1"].podAffinity = [term("db")]
             $0[node: "w-3"].labels[zoneKey] = nil
-        },
-        moving("the fellow leaves for elsewhere", ["web-1": "w-1>w-2", "db-1": "w-1>w-4"], lonely("web-1", "w-2", "a"))
-        {
+        }.gives(lonely("web-1", "w-4", "b")),
+        moving("the fellow leaves for elsewhere", ["web-1": "w-1>w-2", "db-1": "w-1>w-4"]) {
             $0["web-1"].podAffinity = [term("db")]
-        },
+        }.gives(lonely("web-1", "w-2", "a")),
         moving("a chain grounded at its end", ["a-1": "w-1>w-3", "b-1": "w-1>w-3", "c-1": "w-1>w-3"]) {
             $0["a-1"].podAffinity = [term("b")]
             $0["b-1"].podAffinity = [term("c")]
@@ -31,27 +30,21 @@ struct VerifierAffinityTests {
             $0["web-1"].podAffinity = [term("agent")]
             $0["agent-1"].owner?.kind = "DaemonSet"
         },
-        moving("a fellow on its way out is none", ["web-1": "w-1>w-4", "db-1": "w-3"], lonely("web-1", "w-4", "b")) {
+        moving("a fellow on its way out is none", ["web-1": "w-1>w-4", "db-1": "w-3"]) {
             $0["web-1"].podAffinity = [term("db")]
             $0["db-1"].terminating = true
-        },
+        }.gives(lonely("web-1", "w-4", "b")),
         moving("one fellow matches all terms", ["web-1": "w-1>w-4", "db-1": "w-3"]) {
             $0["web-1"].podAffinity = [term("db"), tier]
             $0["db-1"].labels["tier"] = "1"
         },
-        moving(
-            "two fellows that match a term each are none",
-            ["web-1": "w-1>w-4", "db-1": "w-3", "x-1": "w-3"],
-            lonely("web-1", "w-4", "b")
-        ) {
+        moving("two fellows that match a term each are none", ["web-1": "w-1>w-4", "db-1": "w-3", "x-1": "w-3"]) {
             $0["web-1"].podAffinity = [term("db"), tier]
             $0["x-1"].labels["tier"] = "1"
-        },
-        moving(
-            "each term in its own domain",
-            ["web-1": "w-1>w-4", "db-1": "w-3"],
-            refused("web-1", "w-4", .affinity(in: domain(hostKey, "w-4")))
-        ) { $0["web-1"].podAffinity = [term("db"), term("db", hostKey)] },
+        }.gives(lonely("web-1", "w-4", "b")),
+        moving("each term in its own domain", ["web-1": "w-1>w-4", "db-1": "w-3"]) {
+            $0["web-1"].podAffinity = [term("db"), term("db", hostKey)]
+        }.gives(refused("web-1", "w-4", .affinity(in: domain(hostKey, "w-4")))),
     ]
 
     static let tier = PodAffinityTerm(
@@ -63,18 +56,12 @@ struct VerifierAffinityTests {
     /// `web` seeks its own kind; `web-1` and `web-2` stand on `w-1`.
     static let firsts: [PlacementCase] = [
         moving("the first of its kind, and another beside it", ["web-1": "w-1>w-3", "web-2": "w-1>w-4"]) { $0.pair() },
-        moving("the second elsewhere", ["web-1": "w-1>w-3", "web-2": "w-1>w-5"], lonely("web-2", "w-5", "c")) {
-            $0.pair()
-        },
-        moving(
-            "one of its kind stays on its way out",
-            ["web-1": "w-1>w-3", "web-2": "w-1>w-3", "web-3": "w-3"],
-            lonely("web-1", "w-3", "b"),
-            lonely("web-2", "w-3", "b")
-        ) {
+        moving("the second elsewhere", ["web-1": "w-1>w-3", "web-2": "w-1>w-5"]) { $0.pair() }
+            .gives(lonely("web-2", "w-5", "c")),
+        moving("one of its kind stays on its way out", ["web-1": "w-1>w-3", "web-2": "w-1>w-3", "web-3": "w-3"]) {
             $0.pair()
             $0["web-3"].terminating = true
-        },
+        }.gives(lonely("web-1", "w-3", "b"), lonely("web-2", "w-3", "b")),
         moving("one of its kind where no domain is", ["web-1": "w-1>w-3", "web-2": "w-1>w-3", "web-3": "w-5"]) {
             $0.pair()
             $0[node: "w-5"].labels[zoneKey] = nil
@@ -84,29 +71,23 @@ struct VerifierAffinityTests {
             $0["a-1"].podAffinity = [term("a")]
             $0["b-1"].podAffinity = [PodAffinityTerm(selector: both, namespaces: ["shop"], topologyKey: zoneKey)]
         },
-        moving(
-            "in several rounds nobody is the first of its kind",
-            ["web-1": "w-1>w-3", "web-2": "w-1>w-3"],
-            lonely("web-1", "w-3", "b"),
-            lonely("web-2", "w-3", "b")
-        ) { $0.pair(rounds: 2) },
+        moving("in several rounds nobody is the first of its kind", ["web-1": "w-1>w-3", "web-2": "w-1>w-3"]) {
+            $0.pair(rounds: 2)
+        }.gives(lonely("web-1", "w-3", "b"), lonely("web-2", "w-3", "b")),
         moving("in several rounds the later is the fellow", ["web-1": "w-1>w-2", "web-2": "w-1>w-2"]) {
             $0.pair(rounds: 2)
         },
-        moving(
-            "in several rounds both need a fellow in the end",
-            ["web-1": "w-1>w-2", "web-2": "w-1>w-3"],
-            lonely("web-1", "w-2", "a"),
-            lonely("web-2", "w-3", "b")
-        ) { $0.pair(rounds: 2) },
+        moving("in several rounds both need a fellow in the end", ["web-1": "w-1>w-2", "web-2": "w-1>w-3"]) {
+            $0.pair(rounds: 2)
+        }.gives(lonely("web-1", "w-2", "a"), lonely("web-2", "w-3", "b")),
     ]
 
     static func apart(_ pod: String, _ node: String, from other: String, _ zone: String) -> BrokenClaim {
-        refused(pod, node, .antiAffinity(to: ClusterBuilder.id(other), in: domain(zoneKey, zone)))
+        refused(pod, node, .antiAffinity(to: shop(other), in: domain(zoneKey, zone)))
     }
 
     static func kept(_ pod: String, _ node: String, by other: String, _ zone: String) -> BrokenClaim {
-        refused(pod, node, .foreignAntiAffinity(of: ClusterBuilder.id(other), in: domain(zoneKey, zone)))
+        refused(pod, node, .foreignAntiAffinity(of: shop(other), in: domain(zoneKey, zone)))
     }
 
     static let repulsions: [PlacementCase] = [
@@ -125,27 +106,18 @@ struct VerifierAffinityTests {
             $0["db-1"].podAntiAffinity = [term("web")]
             $0["db-1"].phase = .succeeded
         },
-        moving(
-            "what stays on a node of the wave repels",
-            ["web-1": "w-1>w-2", "agent-1": "w-1"],
-            kept("web-1", "w-2", by: "agent-1", "a")
-        ) {
+        moving("what stays on a node of the wave repels", ["web-1": "w-1>w-2", "agent-1": "w-1"]) {
             $0["agent-1"].podAntiAffinity = [term("web")]
             $0["agent-1"].owner?.kind = "DaemonSet"
-        },
-        moving(
-            "two moved pods of one workload",
-            ["web-1": "w-1>w-3", "web-2": "w-5>w-4"],
-            apart("web-1", "w-3", from: "web-2", "b"),
-            kept("web-1", "w-3", by: "web-2", "b"),
-            apart("web-2", "w-4", from: "web-1", "b"),
-            kept("web-2", "w-4", by: "web-1", "b")
-        ) { for pod in ["web-1", "web-2"] { $0[pod].podAntiAffinity = [term("web")] } },
-        moving(
-            "a term that stands twice is one",
-            ["web-1": "w-1>w-4", "db-1": "w-3"],
-            apart("web-1", "w-4", from: "db-1", "b")
-        ) { $0["web-1"].podAntiAffinity = [term("db"), term("web"), term("db")] },
+        }.gives(kept("web-1", "w-2", by: "agent-1", "a")),
+        moving("two moved pods of one workload", ["web-1": "w-1>w-3", "web-2": "w-5>w-4"]) {
+            for pod in ["web-1", "web-2"] { $0[pod].podAntiAffinity = [term("web")] }
+        }
+        .gives(apart("web-1", "w-3", from: "web-2", "b"), kept("web-1", "w-3", by: "web-2", "b"))
+        .gives(apart("web-2", "w-4", from: "web-1", "b"), kept("web-2", "w-4", by: "web-1", "b")),
+        moving("a term that stands twice is one", ["web-1": "w-1>w-4", "db-1": "w-3"]) {
+            $0["web-1"].podAntiAffinity = [term("db"), term("web"), term("db")]
+        }.gives(apart("web-1", "w-4", from: "db-1", "b")),
     ]
 
     /// `db-1` of `bank`, whose namespace has the label `team=money`, stands where `web-1` of `shop` is to go.
@@ -162,16 +134,9 @@ struct VerifierAffinityTests {
     ) {
         var scenario = PlacementScenario()
         scenario.namespaces = ["bank": ["team": "money"], "shop": [:]]
-        scenario.add("web-1", on: "w-1") {
-            $0.podAntiAffinity = [
-                PodAffinityTerm(
-                    selector: selector(app: "db"),
-                    namespaces: namespaces,
-                    namespaceSelector: labels.map { LabelSelector(matchLabels: $0) },
-                    topologyKey: zoneKey
-                )
-            ]
-        }
+        var rule = term("db")
+        (rule.namespaces, rule.namespaceSelector) = (namespaces, labels.map { LabelSelector(matchLabels: $0) })
+        scenario.add("web-1", on: "w-1") { $0.podAntiAffinity = [rule] }
         scenario.add("db-1", on: "w-3") { $0.id.namespace = "bank" }
         scenario.drain(["w-1"], ["web-1": "w-3"])
         let other = PodID(namespace: "bank", name: "db-1")

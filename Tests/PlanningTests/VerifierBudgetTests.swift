@@ -15,7 +15,7 @@ struct VerifierBudgetTests {
         let cluster = Cluster.with(nodes: 2) { builder in
             builder.addWorkload("web", on: Array(repeating: "w-1", count: 5), replicas: replicas)
             if let rule { builder.addBudget("web", app: "web", rule, unhealthy: unhealthy) }
-            for number in 0..<down { builder.changePod("web-\(number + 1)") { $0.ready = false } }
+            for number in 0..<down { builder["web-\(number + 1)"].ready = false }
         }
         return PlanVerifier.DisruptionsAllowed(cluster: cluster, defaultBudget: defaultBudget)
     }

@@ -55,7 +55,7 @@ struct VerifierLimitTests {
         _ expected: BrokenClaim...
     ) -> PlacementCase {
         PlacementCase(name, expected) {
-            for name in ["cp-1", "cp-2", "cp-3"] { $0.builder.addNode(name, isControlPlane: true) }
+            $0.builder.addControlPlane()
             $0.leaders = leaders
             for name in order { $0.drain([name], [:]) }
         }
@@ -83,7 +83,7 @@ struct VerifierLimitTests {
 
     @Test func `on the live cluster a leader waits for those that remain`() {
         var scenario = PlacementScenario()
-        for name in ["cp-1", "cp-2", "cp-3"] { scenario.builder.addNode(name, isControlPlane: true) }
+        scenario.builder.addControlPlane()
         scenario.leaders = ["cp-2"]
         func refutation(_ remaining: Set<String>) -> [BrokenClaim] {
             scenario.verifier.refutation(of: ["cp-2"], rounds: 1, placements: [], wave: 5, remaining: remaining)
@@ -122,7 +122,7 @@ struct VerifierReplacementTests {
         _ name: String,
         with successor: String?,
         _ expected: BrokenClaim...,
-        change: @escaping @Sendable (inout PlacementScenario) -> Void = { _ in }
+        change: @escaping PlacementCase.Change = { _ in }
     ) -> PlacementCase {
         PlacementCase(name, expected) {
             $0.campaign.purpose = .replace(node: "w-1", with: successor)
@@ -159,7 +159,7 @@ struct VerifierReplacementTests {
     @Test(arguments: [(["cp-1"], true), (["cp-1", "cp-3"], false), (["cp-3"], false), ([], false)])
     func `a dead member takes nothing from the majority when it is replaced`(dead: [String], isBroken: Bool) {
         var scenario = PlacementScenario()
-        for name in ["cp-1", "cp-2", "cp-3"] { scenario.builder.addNode(name, isControlPlane: true) }
+        scenario.builder.addControlPlane()
         for name in dead { scenario[node: name].ready = false }
         scenario.campaign.purpose = .replace(node: "cp-3", with: nil)
         scenario.drain(["cp-3"], [:])

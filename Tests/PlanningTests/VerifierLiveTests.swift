@@ -16,7 +16,7 @@ struct VerifierLiveTests {
     @Test func `a wave is checked on the cluster as it is`() {
         #expect(scenario.verifier.brokenClaims(of: scenario.waves[3], settled: members) == [])
         let early = scenario.verifier.brokenClaims(of: scenario.waves[4], settled: members)
-        #expect(early.contains(.move(ClusterBuilder.id("web-1"), .needless, wave: 5)))
+        #expect(early.contains(.move(shop("web-1"), .needless, wave: 5)))
     }
 
     @Test func `a settled node is not serviced again, and no control-plane node follows a settled worker`() {
@@ -31,9 +31,9 @@ struct VerifierLiveTests {
     @Test func `a new witness serves pods of new names`() {
         var scenario = scenario
         var moves = scenario.waves[3].moves
-        scenario.builder.changePod("web-1") { $0.id.name = "web-x7k2" }
+        scenario["web-1"].id.name = "web-x7k2"
         let old = scenario.verifier.refutation(of: ["w-1"], rounds: 1, placements: moves, wave: 4)
-        #expect(old.contains(.move(ClusterBuilder.id("web-x7k2"), .missing(node: "w-1"), wave: 4)))
+        #expect(old.contains(.move(shop("web-x7k2"), .missing(node: "w-1"), wave: 4)))
         moves[0].pod.name = "web-x7k2"
         #expect(scenario.verifier.refutation(of: ["w-1"], rounds: 1, placements: moves) == [])
     }
@@ -48,7 +48,7 @@ struct VerifierLiveTests {
         scenario["web-2"].node = "w-1"
         #expect(refutation().contains(.rounds(claimed: 1, needed: 2, wave: 1)))
         (scenario["web-2"].node, scenario["web-3"].ready) = ("w-3", false)
-        let spent = BrokenClaim.budget("shop/web", evictions: 1, allowed: 0, rounds: 1, isDefault: false, wave: 1)
+        let spent = overspent("shop/web", 1, of: 0)
         #expect(refutation() == [spent])
     }
 }
@@ -56,12 +56,12 @@ struct VerifierLiveTests {
 struct BrokenClaimTextTests {
     private static func toW4(_ fault: BrokenClaim.TargetFault) -> BrokenClaim { refused("web-1", "w-4", fault) }
     private static let zone = domain("zone", "b")
-    private static let db = ClusterBuilder.id("db-1")
+    private static let db = shop("db-1")
     private static let pool = LabelSelector(text: "pool=gpu,tier in (a, b),!spot") ?? LabelSelector()
 
     @Test(arguments: [
         (
-            BrokenClaim.budget("shop/web", evictions: 2, allowed: 1, rounds: 1, isDefault: false, wave: 4),
+            overspent("shop/web", 2, of: 1, wave: 4),
             "wave 4: budget shop/web allows 1 at once, the wave evicts 2 in 1 round"
         ),
         (.node("w-3", .foreignCordon(by: nil), wave: 6), "wave 6: node w-3 was cordoned by somebody else"),
@@ -105,7 +105,7 @@ struct BrokenClaimTextTests {
             "wave 3: 2 nodes of the pool pool=gpu,tier in (a, b),!spot out at once, the policy allows 1"
         ),
         (
-            .node("w-2", .leftBehind(at: Version(major: 1, minor: 35), wanted: RichPlan.wanted), wave: 9),
+            .node("w-2", .leftBehind(at: v(35), wanted: RichPlan.wanted), wave: 9),
             "wave 9: node w-2 is left at v1.35, the campaign wants v1.36.2"
         ),
         (

@@ -8,26 +8,26 @@ struct VerifierMoveTests {
         example.check()
     }
 
-    static let web = ClusterBuilder.id("web-1")
+    static let web = shop("web-1")
 
     static let needless = ["mirror", "finished", "terminating", "unplaced"].map { state in
-        moving("a pod that is \(state)", ["web-1": "w-1>w-5"], .move(web, .needless, wave: 1)) {
+        moving("a pod that is \(state)", ["web-1": "w-1>w-5"]) {
             switch state {
             case "mirror": $0["web-1"].isMirror = true
             case "finished": $0["web-1"].phase = .succeeded
             case "terminating": $0["web-1"].terminating = true
             default: $0["web-1"].node = nil
             }
-        }
+        }.gives(.move(web, .needless, wave: 1))
     }
 
     static let taint = Taint(key: "gpu", effect: .noExecute)
 
     static let others: [PlacementCase] = [
-        moving("a taint of another effect", ["web-1": "w-1>w-5"], refused("web-1", "w-5", .taint(taint))) {
+        moving("a taint of another effect", ["web-1": "w-1>w-5"]) {
             $0[node: "w-5"].taints = [taint]
             $0["web-1"].tolerations = [Toleration(key: "gpu", exists: true, effect: .noSchedule)]
-        },
+        }.gives(refused("web-1", "w-5", .taint(taint))),
         moving("a taint that is tolerated, and one that only advises", ["web-1": "w-1>w-5"]) {
             $0[node: "w-5"].taints = [taint, Taint(key: "x", effect: .preferNoSchedule)]
             $0["web-1"].tolerations = [Toleration(key: "gpu", exists: true)]
@@ -51,22 +51,14 @@ struct VerifierMoveTests {
             $0[node: "w-5"].allocatable.pods = 1
             $0["db-1"].phase = .failed
         },
-        moving(
-            "a terminating pod holds its room",
-            ["web-1": "w-1>w-5", "db-1": "w-5"],
-            .room("w-5", .init(resource: "pods", wanted: 1, free: 0), wave: 1)
-        ) {
+        moving("a terminating pod holds its room", ["web-1": "w-1>w-5", "db-1": "w-5"]) {
             $0[node: "w-5"].allocatable.pods = 1
             $0["db-1"].terminating = true
-        },
-        moving(
-            "what came in an earlier wave holds its room",
-            ["web-1": "w-1>w-5", "db-1": "w-2"],
-            .room("w-5", .init(resource: "pods", wanted: 1, free: 0), wave: 2)
-        ) {
+        }.gives(.room("w-5", .init(resource: "pods", wanted: 1, free: 0), wave: 1)),
+        moving("what came in an earlier wave holds its room", ["web-1": "w-1>w-5", "db-1": "w-2"]) {
             $0[node: "w-5"].allocatable.pods = 1
             $0.drain(["w-2"], ["db-1": "w-5"])
-        },
+        }.gives(.room("w-5", .init(resource: "pods", wanted: 1, free: 0), wave: 2)),
         PlacementCase("a terminating pod ends with its node's wave") {
             $0.add("old-1", on: "w-1") { $0.terminating = true }
             $0.add("web-1", on: "w-5")

@@ -5,284 +5,317 @@ import Testing
 
 /// A plan that holds, made wrong in one thing at every place where that can be done: it must be refused, and for that.
 struct VerifierMutationTests {
+    typealias Reason = (BrokenClaim) -> Bool
+
     /// One way to make a plan wrong.
     struct Kind: Sendable, CustomTestStringConvertible {
-        var testDescription: String
+        let testDescription: String
         /// All the plans that this makes, and what the verifier must say to each.
-        var make: @Sendable (RichPlan) -> [(plan: RichPlan, reason: (BrokenClaim) -> Bool)]
-
-        init(
-            _ name: String,
-            _ make: @escaping @Sendable (RichPlan) -> [(plan: RichPlan, reason: (BrokenClaim) -> Bool)]
-        ) {
-            testDescription = name
-            self.make = make
-        }
+        let make: @Sendable () -> [(plan: PlacementScenario, reason: Reason)]
     }
 
-    private static let plan = RichPlan()
+    static let plan = RichPlan().base
 
     @Test func `the plan as it is holds`() {
-        #expect(Self.plan.base.claims == [])
+        #expect(Self.plan.claims == [])
     }
 
     @Test(arguments: kinds) func `a plan with one claim broken is refused for that`(kind: Kind) {
-        let mutants = kind.make(Self.plan)
+        let mutants = kind.make()
         #expect(!mutants.isEmpty)
         for (number, mutant) in mutants.enumerated() {
-            let claims = mutant.plan.base.claims
+            let claims = mutant.plan.claims
             #expect(claims.contains(where: mutant.reason), "mutant \(number): \(claims)")
             #expect(claims.allSatisfy { $0.isOneLine }, "mutant \(number): \(claims)")
         }
     }
 
     @Test func `a kubelet may be three minors behind from 1.28 on, and newer by a patch than what is wanted`() {
-        var plan = Self.plan.base
-        plan.aim(at: VerifierPathTests.v(28), from: VerifierPathTests.v(27))
-        plan[node: "w-5"].kubeletVersion = VerifierPathTests.v(25)
+        var plan = Self.plan
+        plan.aim(at: v(28), from: v(27))
+        plan[node: "w-5"].kubeletVersion = v(25)
         #expect(plan.claims == [])
-        plan.aim(at: VerifierPathTests.v(36), from: VerifierPathTests.v(35))
-        plan[node: "w-3"].kubeletVersion = VerifierPathTests.v(36, 7)
+        plan.aim(at: v(36), from: v(35))
+        plan[node: "w-3"].kubeletVersion = v(36, 7)
         #expect(plan.claims == [])
     }
 
-    static let kinds =
-        moves + places + matchingPods + nodes + controlPlane + versions + budgets + waits + waivers + successors
+    static let kinds = [
+        lists, places, successors, matchingPods, nodes, controlPlane, versions, budgets, waits, waivers,
+    ].flatMap(\.self)
 
-    /// One mutant whose reason is one claim.
-    static func one(
+    /// A mutant for each of the places at which `change` gives a reason.
+    static func every<Place: Sendable>(
         _ name: String,
-        _ claim: BrokenClaim,
-        _ change: @escaping @Sendable (inout PlacementScenario) -> Void
+        _ places: [Place],
+        _ change: @escaping @Sendable (inout PlacementScenario, Place) -> Reason?
     ) -> Kind {
-        Kind(name) { plan in
-            var plan = plan
-            change(&plan.base)
-            return [(plan, { $0 == claim })]
-        }
-    }
-
-    /// A mutant for every move, where `change` makes one of it.
-    static func everyMove(
-        _ name: String,
-        _ change: @escaping @Sendable (inout RichPlan, _ wave: Int, _ place: Int, Move) -> ((BrokenClaim) -> Bool)?
-    ) -> Kind {
-        Kind(name) { plan in
-            plan.moves.compactMap { wave, place, move in
-                var plan = plan
-                guard let reason = change(&plan, wave, place, move) else { return nil }
-                return (plan, reason)
+        Kind(testDescription: name) {
+            places.compactMap { place in
+                var mutant = plan
+                guard let reason = change(&mutant, place) else { return nil }
+                return (mutant, reason)
             }
         }
     }
 
-    /// A mutant for every move of `app` that `isWrong` sends elsewhere.
-    static func redirected(
-        _ name: String,
-        app: String,
-        where isWrong: @escaping @Sendable (RichPlan, _ wave: Int, Move, _ to: String) -> Bool,
-        _ isReason: @escaping @Sendable (BrokenClaim.TargetFault) -> Bool
-    ) -> Kind {
-        Kind(name) { plan in
-            plan.moves.filter { $0.move.pod.name.hasPrefix(app) }.flatMap { wave, place, move in
-                (1...6).map { "w-\($0)" }.filter { to in
-                    !plan.base.waves[wave].nodes.contains(to) && isWrong(plan, wave, move, to)
-                }.map { to in
-                    var mutant = plan
-                    mutant.base.waves[wave].moves[place].to = to
-                    return (mutant, refuses(move.pod, to, wave, isReason))
+    /// One mutant whose reason is one claim.
+    static func one(_ name: String, _ claim: BrokenClaim, _ change: @escaping PlacementCase.Change) -> Kind {
+        every(name, [claim]) { plan, claim in
+            change(&plan)
+            return exactly(claim)
+        }
+    }
+
+    static func exactly(_ claim: BrokenClaim) -> Reason { { $0 == claim } }
+
+    /// A move of the plan, by the place of its wave and its own in it.
+    struct Step {
+        let wave: Int
+        let place: Int
+        let move: Move
+
+        var name: String { move.pod.name }
+
+        func breaks(_ fault: BrokenClaim.MoveFault, of pod: PodID? = nil) -> Reason {
+            exactly(.move(pod ?? move.pod, fault, wave: wave + 1))
+        }
+
+        /// - Parameter node: another one than the move has in the plan.
+        func refused(at node: String? = nil, _ fault: BrokenClaim.TargetFault) -> Reason {
+            exactly(.target(move.pod, to: node ?? move.to, fault, wave: wave + 1))
+        }
+
+        /// - Parameter rule: the name of a case of the fault.
+        func refused(at node: String? = nil, by rule: String) -> Reason {
+            {
+                if case .target(move.pod, node ?? move.to, let fault, wave + 1) = $0 {
+                    fault.rule == rule
+                } else {
+                    false
                 }
             }
         }
+
+        func lacks(_ resource: String) -> Reason {
+            { claim in
+                guard case .room(move.to, let shortage, wave + 1) = claim else { return false }
+                return shortage.resource == resource && shortage.free < shortage.wanted
+            }
+        }
     }
 
-    static func refuses(
-        _ pod: PodID,
-        _ node: String,
-        _ wave: Int,
-        _ isReason: @escaping (BrokenClaim.TargetFault) -> Bool
-    ) -> (BrokenClaim) -> Bool {
-        { claim in
-            guard case .target(pod, node, let fault, wave + 1) = claim else { return false }
-            return isReason(fault)
+    static let steps = plan.waves.indices.flatMap { wave in
+        plan.waves[wave].moves.enumerated().map { Step(wave: wave, place: $0.offset, move: $0.element) }
+    }
+
+    /// The moves to other nodes.
+    static let departures = steps.filter { $0.move.to != $0.move.from }
+
+    static func moves(of prefix: String) -> [Step] { steps.filter { $0.name.hasPrefix(prefix) } }
+
+    /// A mutant for every move of `app` and every worker in service that is a wrong place for it by this rule.
+    static func redirected(_ name: String, app: String, by rule: String, where isWrong: (Step, String) -> Bool) -> Kind
+    {
+        let ways = moves(of: app).flatMap { step in open(in: step.wave).filter { isWrong(step, $0) }.map { (step, $0) }
         }
+        return every(name, ways) { plan, way in
+            plan[way.0].to = way.1
+            return way.0.refused(at: way.1, by: rule)
+        }
+    }
+
+    private static func open(in wave: Int) -> [String] {
+        (1...6).map { "w-\($0)" }.filter { !plan.waves[wave].nodes.contains($0) }
+    }
+
+    /// Where the other pods of `app` stand after the wave of this move.
+    private static func homes(of app: String, after step: Step) -> [String] {
+        var homes: [String: String] = [:]
+        for pod in plan.builder.pods { homes[pod.id.name] = pod.node }
+        for move in plan.waves[...step.wave].flatMap(\.moves) { homes[move.pod.name] = move.to }
+        return homes.filter { $0.key.hasPrefix(app) && $0.key != step.name }.map(\.value)
+    }
+
+    private static func zone(_ node: String) -> String { plan[node: node].zone ?? "" }
+}
+
+extension PlacementScenario {
+    subscript(step: VerifierMutationTests.Step) -> Move {
+        get { waves[step.wave].moves[step.place] }
+        set { waves[step.wave].moves[step.place] = newValue }
     }
 }
 
 extension VerifierMutationTests {
-    static let moves: [Kind] = [
-        everyMove("a move left out") { plan, wave, place, move in
-            plan.base.waves[wave].moves.remove(at: place)
-            return { $0 == .move(move.pod, .missing(node: move.from), wave: wave + 1) }
+    static let lists: [Kind] = [
+        every("a move left out", steps) { plan, step in
+            plan.waves[step.wave].moves.remove(at: step.place)
+            return step.breaks(.missing(node: step.move.from))
         },
-        everyMove("a move twice") { plan, wave, _, move in
-            plan.base.waves[wave].moves.append(move)
-            return { $0 == .move(move.pod, .repeated, wave: wave + 1) }
+        every("a move twice", steps) { plan, step in
+            plan.waves[step.wave].moves.append(step.move)
+            return step.breaks(.repeated)
         },
-        everyMove("a wrong origin") { plan, wave, place, move in
-            plan.base.waves[wave].moves[place].from = "cp-1"
-            return { $0 == .move(move.pod, .wrongOrigin(claimed: "cp-1", actual: move.from), wave: wave + 1) }
+        every("a wrong origin", steps) { plan, step in
+            plan[step].from = "cp-1"
+            return step.breaks(.wrongOrigin(claimed: "cp-1", actual: step.move.from))
         },
-        everyMove("an unknown pod") { plan, wave, place, move in
-            plan.base.waves[wave].moves[place].pod.name += "-x"
-            let pod = plan.base.waves[wave].moves[place].pod
-            return { $0 == .move(pod, .unknownPod, wave: wave + 1) }
+        every("an unknown pod", steps) { plan, step in
+            plan[step].pod.name += "-x"
+            return step.breaks(.unknownPod, of: plan[step].pod)
         },
-        everyMove("a pod too many") { plan, wave, _, move in
-            guard let other = plan.moves.first(where: { $0.wave > wave && $0.move.from != move.from })?.move else {
+        every("a pod too many", steps) { plan, step in
+            let later = steps.first { $0.wave > step.wave && $0.move.from != step.move.from }
+            guard let other = later?.move, !plan.waves[step.wave].moves.map(\.pod).contains(other.pod) else {
                 return nil
             }
-            if plan.base.waves[wave].moves.contains(where: { $0.pod == other.pod }) { return nil }
-            plan.base.waves[wave].moves.append(other)
-            return { $0 == .move(other.pod, .needless, wave: wave + 1) }
+            plan.waves[step.wave].moves.append(other)
+            return step.breaks(.needless, of: other.pod)
         },
-        everyMove("a DaemonSet's pod") { plan, wave, place, move in
-            let agents = plan.base.builder.pods.filter { $0.isDaemon && $0.node == move.from }
-            guard let agent = agents.first?.id else { return nil }
-            plan.base.waves[wave].moves[place].pod = agent
-            return { $0 == .move(agent, .needless, wave: wave + 1) }
+        every("a DaemonSet's pod", steps) { plan, step in
+            guard let agent = plan.builder.pods.first(where: { $0.isDaemon && $0.node == step.move.from }) else {
+                return nil
+            }
+            plan[step].pod = agent.id
+            return step.breaks(.needless, of: agent.id)
         },
     ]
 
     static let places: [Kind] = [
-        everyMove("to its own node without a waiver") { plan, wave, place, move in
-            if move.to == move.from { return nil }
-            plan.base.waves[wave].moves[place].to = move.from
-            return { $0.waveNumber == wave + 1 }
+        every("to its own node without a waiver", departures) { plan, step in
+            plan[step].to = step.move.from
+            return { $0.waveNumber == step.wave + 1 }
         },
-        everyMove("to another node of the wave") { plan, wave, place, move in
-            guard let other = plan.base.waves[wave].nodes.first(where: { $0 != move.from }) else { return nil }
-            plan.base.waves[wave].moves[place].to = other
-            return refuses(move.pod, other, wave) { $0 == .inWave }
+        every("to another node of the wave", steps) { plan, step in
+            guard let other = plan.waves[step.wave].nodes.first(where: { $0 != step.move.from }) else { return nil }
+            plan[step].to = other
+            return step.refused(at: other, .inWave)
         },
-        everyMove("to a node that is not there") { plan, wave, place, move in
-            plan.base.waves[wave].moves[place].to = "w-9"
-            return refuses(move.pod, "w-9", wave) { $0 == .unknown }
+        every("to a node that is not there", steps) { plan, step in
+            plan[step].to = "w-9"
+            return step.refused(at: "w-9", .unknown)
         },
-        everyMove("to a cordoned node") { plan, wave, _, move in
-            if move.to == move.from { return nil }
-            plan.base.builder.changeNode(move.to) { $0.unschedulable = true }
-            return refuses(move.pod, move.to, wave) { $0 == .unschedulable }
+        every("to a cordoned node", departures) { plan, step in
+            plan[node: step.move.to].unschedulable = true
+            return step.refused(.unschedulable)
         },
-        everyMove("to a node that is not Ready") { plan, wave, _, move in
-            if move.to == move.from { return nil }
-            plan.base.builder.changeNode(move.to) { $0.ready = false }
-            return refuses(move.pod, move.to, wave) { $0 == .notReady }
+        every("to a node that is not Ready", departures) { plan, step in
+            plan[node: step.move.to].ready = false
+            return step.refused(.notReady)
         },
-        everyMove("to a tainted node") { plan, wave, _, move in
-            if move.to == move.from { return nil }
-            let taint = Taint(key: "x", effect: .noSchedule)
-            plan.base.builder.changeNode(move.to) { $0.taints = [taint] }
-            return refuses(move.pod, move.to, wave) { $0 == .taint(taint) }
+        every("to a tainted node", departures) { plan, step in
+            plan[node: step.move.to].taints = [Taint(key: "x", effect: .noSchedule)]
+            return step.refused(.taint(Taint(key: "x", effect: .noSchedule)))
         },
-        everyMove("to a node that its affinity excludes") { plan, wave, _, move in
-            if move.to == move.from { return nil }
-            plan.base.builder.changePod(move.pod.name) { $0.nodeAffinity = [inZones("z")] }
-            return refuses(move.pod, move.to, wave) { $0 == .nodeAffinity }
+        every("to a node whose taint has too high a number", departures) { plan, step in
+            plan[node: step.move.to].taints = [Taint(key: "load", value: "7", effect: .noSchedule)]
+            plan[step.name].tolerations = [Toleration(key: "load", exists: false, value: "7", order: .less)]
+            return step.refused(by: "taint")
         },
-        everyMove("to a node with another operating system") { plan, wave, _, move in
-            let home = plan.base.builder.pods.first { $0.id == move.pod }?.node
-            if move.to == move.from || move.to == home { return nil }
-            for name in plan.base.builder.nodes.map(\.name) {
-                let system = name == move.to ? "windows" : "linux"
-                plan.base.builder.changeNode(name) { $0.labels["kubernetes.io/os"] = system }
+        every("to a node that its affinity excludes", departures) { plan, step in
+            plan[step.name].nodeAffinity = [inZones("z")]
+            return step.refused(.nodeAffinity)
+        },
+        every("to a node with another operating system", departures) { plan, step in
+            if step.move.to == plan[step.name].node { return nil }
+            for name in plan.builder.nodes.map(\.name) {
+                plan[node: name].labels["kubernetes.io/os"] = name == step.move.to ? "windows" : "linux"
             }
-            return refuses(move.pod, move.to, wave) { $0 == .images(ImageNeeds(system: "linux")) }
+            return step.refused(.images(ImageNeeds(system: "linux")))
         },
-        everyMove("to a full node") { plan, wave, _, move in
-            if move.to == move.from { return nil }
-            plan.base.builder.changeNode(move.to) { $0.allocatable.pods = 1 }
-            return { claim in
-                guard case .room(move.to, let shortage, wave + 1) = claim else { return false }
-                return shortage.resource == "pods" && shortage.free < shortage.wanted
-            }
+        every("to a full node", departures) { plan, step in
+            plan[node: step.move.to].allocatable.pods = 1
+            return step.lacks("pods")
         },
-        Kind("a node short of an extended resource") { plan in
-            ["w-2", "w-4"].map { node in
-                var plan = plan
-                plan.base.builder.changeNode(node) { $0.allocatable.extended = [:] }
-                return (
-                    plan,
-                    { claim in
-                        if case .room(node, let shortage, _) = claim { shortage.resource == "gpu" } else { false }
-                    }
-                )
+        every("to a node short of an extended resource", moves(of: "gpu")) { plan, step in
+            plan[node: step.move.to].allocatable.extended = [:]
+            return step.lacks("gpu")
+        },
+        every("a volume more than the driver attaches", departures) { plan, step in
+            plan.volumes.append(Volume(claim: shop("own"), binding: .bound(volume: "own"), driver: "disk"))
+            plan.volumeLimits = [step.move.to: ["disk": 0]]
+            plan[step.name].claims.append("own")
+            return step.refused(.volumeLimit(driver: "disk", volumes: 1, limit: 0))
+        },
+        every("a device that the node does not have", departures) { plan, step in
+            plan.devices.claims = [step.move.pod: ["card": 1]]
+            for node in plan.builder.nodes where node.name != step.move.to {
+                plan.devices.offers[node.name] = ["card": 1]
             }
+            return step.lacks("card")
+        },
+        every("devices that cannot be counted", departures) { plan, step in
+            plan.devices.uncounted = [step.move.pod: "why"]
+            return step.breaks(.unproven(.devices("why")))
+        },
+        every("a field that nobody knows", departures) { plan, step in
+            plan[step.name].caveats = [.unknownField("novel")]
+            return step.breaks(.unproven(.unknownField("novel")))
+        },
+    ]
+
+    /// What the scheduler holds against the pods that controllers make, and not against those that run.
+    static let successors: [Kind] = [
+        every("a template that asks for more than the pod", departures) { plan, step in
+            plan[step.name].renew { $0.requests.cpu = 99_000 }
+            return step.lacks("cpu")
+        },
+        every("a template that selects other nodes", departures) { plan, step in
+            plan[step.name].renew { $0.nodeSelector = ["x": "y"] }
+            return step.refused(.nodeSelector)
+        },
+        every("a template with a scheduling gate", departures) { plan, step in
+            plan[step.name].renew { $0.caveats = [.gate("quota")] }
+            return step.breaks(.unproven(.gate("quota")))
+        },
+        every("a feature that the node does not declare", departures) { plan, step in
+            plan[step.name].renew { $0.features = ["F"] }
+            return step.refused(.feature("F"))
         },
     ]
 
     static let matchingPods: [Kind] = [
-        redirected("anti-affinity violated", app: "web") { plan, wave, move, to in
-            plan.homes(after: wave).contains { $0.key.hasPrefix("web") && $0.key != move.pod.name && $0.value == to }
-        } _: {
-            if case .antiAffinity = $0 { true } else { false }
+        redirected("anti-affinity violated", app: "web", by: "antiAffinity") {
+            homes(of: "web", after: $0).contains($1)
         },
-        everyMove("anti-affinity of a pod at rest violated") { plan, wave, _, move in
-            if move.to == move.from { return nil }
-            let app = String(move.pod.name.prefix { $0 != "-" })
-            plan.base.add("guard-1", on: move.to) {
-                $0.owner?.kind = "DaemonSet"
-                $0.podAntiAffinity = [term(app, hostKey)]
-            }
-            return refuses(move.pod, move.to, wave) {
-                if case .foreignAntiAffinity = $0 { true } else { false }
-            }
+        every("anti-affinity of a pod at rest violated", departures) { plan, step in
+            plan.add("guard-1", on: step.move.to) { $0.owner?.kind = "DaemonSet" }
+            plan["guard-1"].podAntiAffinity = [term(String(step.name.prefix { $0 != "-" }), hostKey)]
+            return step.refused(by: "foreignAntiAffinity")
         },
-        redirected("skew broken", app: "web") { plan, wave, move, to in
+        redirected("skew broken", app: "web", by: "spread") { step, to in
             // Tainted, cordoned and drained nodes make no domain.
-            let open = (1...6).map { "w-\($0)" }.filter { !plan.base.waves[wave].nodes.contains($0) }
-            var counts = Dictionary(open.map { (plan.zone($0), 0) }, uniquingKeysWith: { first, _ in first })
-            for (pod, node) in plan.homes(after: wave) where pod.hasPrefix("web") && pod != move.pod.name {
-                counts[plan.zone(node), default: 0] += 1
-            }
-            counts[plan.zone(to), default: 0] += 1
-            return counts[plan.zone(to), default: 0] - (counts.values.min() ?? 0) > 1
-        } _: {
-            if case .spread = $0 { true } else { false }
+            var counts = Dictionary(open(in: step.wave).map { (zone($0), 0) }, uniquingKeysWith: { first, _ in first })
+            for node in homes(of: "web", after: step) + [to] { counts[zone(node), default: 0] += 1 }
+            return counts[zone(to), default: 0] - (counts.values.min() ?? 0) > 1
         },
-        redirected("affinity without a fellow", app: "side") { plan, wave, _, to in
-            !plan.homes(after: wave).contains { $0.key.hasPrefix("web") && $0.value == to }
-        } _: {
-            if case .affinity = $0 { true } else { false }
+        redirected("affinity without a fellow", app: "side", by: "affinity") {
+            !homes(of: "web", after: $0).contains($1)
         },
-        everyMove("a cycle of affinity") { plan, wave, _, move in
-            guard move.pod.name == "side-1" else { return nil }
-            for pod in ["web-1", "web-2", "web-3"] {
-                plan.base.builder.changePod(pod) { $0.podAffinity = [term("side")] }
-            }
-            return refuses(move.pod, move.to, wave) {
-                if case .affinity = $0 { true } else { false }
-            }
+        every("a cycle of affinity", moves(of: "side")) { plan, step in
+            for pod in ["web-1", "web-2", "web-3"] { plan[pod].podAffinity = [term("side")] }
+            return step.refused(by: "affinity")
         },
-        redirected("a volume of another zone", app: "db") { plan, _, _, to in
-            plan.zone(to) != "b"
-        } _: {
-            $0 == .unreachableVolume(ClusterBuilder.id("data"))
+        every("a volume of another zone", moves(of: "db").flatMap { step in [1, 2, 5, 6].map { (step, "w-\($0)") } }) {
+            plan,
+            way in
+            plan[way.0].to = way.1
+            return way.0.refused(at: way.1, .unreachableVolume(shop("data")))
         },
-        everyMove("a volume torn apart") { plan, wave, place, move in
-            guard move.pod.name == "db-2" else { return nil }
-            plan.base.builder.addNode("w-7", zone: "b", version: RichPlan.wanted)
-            plan.base.waves[wave].moves[place].to = "w-7"
-            return refuses(move.pod, "w-7", wave) {
-                if case .attachedVolume(_, ClusterBuilder.id("db-1"), move.to) = $0 { true } else { false }
-            }
+        every("a volume torn apart", moves(of: "db-2")) { plan, step in
+            plan.builder.addNode("w-7", zone: "b", version: RichPlan.wanted)
+            plan[step].to = "w-7"
+            return step.refused(at: "w-7", .attachedVolume(shop("data"), by: shop("db-1"), node: step.move.to))
         },
-        everyMove("a volume for one pod") { plan, wave, _, move in
-            guard move.pod.name.hasPrefix("db") else { return nil }
-            plan.base.volumes[0].isForOnePod = true
-            return refuses(move.pod, move.to, wave) {
-                if case .takenVolume = $0 { true } else { false }
-            }
+        every("a volume for one pod", moves(of: "db")) { plan, step in
+            plan.volumes[0].isForOnePod = true
+            return step.refused(by: "takenVolume")
         },
-        everyMove("a volume that is not bound") { plan, wave, _, move in
-            guard move.pod.name.hasPrefix("db") else { return nil }
-            plan.base.volumes[0].binding = .unbound
-            return refuses(move.pod, move.to, wave) { $0 == .unboundVolume(ClusterBuilder.id("data")) }
+        every("a volume that is not bound", moves(of: "db")) { plan, step in
+            plan.volumes[0].binding = .unbound
+            return step.refused(.unboundVolume(shop("data")))
         },
-        redirected("a host port taken", app: "port") { plan, wave, move, to in
-            plan.homes(after: wave).contains { $0.key.hasPrefix("port") && $0.key != move.pod.name && $0.value == to }
-        } _: {
-            if case .hostPort = $0 { true } else { false }
-        },
+        redirected("a host port taken", app: "port", by: "hostPort") { homes(of: "port", after: $0).contains($1) },
     ]
 }

@@ -11,14 +11,8 @@ struct VerifierPathTests {
 
     static let wanted = v(36, 2)
 
-    static func v(_ minor: Int, _ patch: Int? = nil) -> Version { Version(major: 1, minor: minor, patch: patch) }
-
-    static func path(
-        _ name: String,
-        _ expected: BrokenClaim...,
-        change: @escaping @Sendable (inout PlacementScenario) -> Void = { _ in }
-    ) -> PlacementCase {
-        PlacementCase(name, expected) {
+    static func path(_ name: String, change: @escaping PlacementCase.Change = { _ in }) -> PlacementCase {
+        PlacementCase(name) {
             $0 = upgrade
             change(&$0)
             $0.renumber()
@@ -48,57 +42,42 @@ struct VerifierPathTests {
     static let paths: [PlacementCase] = [
         path("three minors, workers once"),
         path("workers brought along in two passes") { $0.insert(["w-1", "w-2"], v(34), at: 3) },
-        path(
-            "a minor left out",
-            tooFar("cp-1", wave: 1),
-            tooFar("cp-2", wave: 1),
-            tooFar("cp-3", wave: 1),
-            tooFar("cp-2", wave: 2),
-            tooFar("cp-3", wave: 2),
-            tooFar("cp-3", wave: 3)
-        ) { $0.waves.removeSubrange(..<3) },
-        path("one member a minor ahead of the last", tooFar("cp-3", wave: 3)) { $0.waves.swapAt(2, 3) },
-        path(
-            "workers too early",
-            .skew("w-1", .newerThanServer(target: v(35), server: v(34)), wave: 4),
-            .controlPlane(.afterWorkers("cp-1"), wave: 5),
-            .controlPlane(.afterWorkers("cp-2"), wave: 6),
-            .controlPlane(.afterWorkers("cp-3"), wave: 7)
-        ) { $0.insert(["w-1"], v(35), at: 3) },
-        path("workers too late", tooOld(wave: 7), tooOld(wave: 8), tooOld(wave: 9)) {
-            $0[node: "w-1"].kubeletVersion = v(32)
-        },
+        path("a minor left out") { $0.waves.removeSubrange(..<3) }
+            .gives(tooFar("cp-1", wave: 1), tooFar("cp-2", wave: 1), tooFar("cp-3", wave: 1), tooFar("cp-2", wave: 2))
+            .gives(tooFar("cp-3", wave: 2), tooFar("cp-3", wave: 3)),
+        path("one member a minor ahead of the last") { $0.waves.swapAt(2, 3) }
+            .gives(tooFar("cp-3", wave: 3)),
+        path("workers too early") { $0.insert(["w-1"], v(35), at: 3) }
+            .gives(.skew("w-1", .newerThanServer(target: v(35), server: v(34)), wave: 4))
+            .gives(.controlPlane(.afterWorkers("cp-1"), wave: 5), .controlPlane(.afterWorkers("cp-2"), wave: 6))
+            .gives(.controlPlane(.afterWorkers("cp-3"), wave: 7)),
+        path("workers too late") { $0[node: "w-1"].kubeletVersion = v(32) }
+            .gives(tooOld(wave: 7), tooOld(wave: 8), tooOld(wave: 9)),
         path("the lagging worker is brought along") {
             $0[node: "w-1"].kubeletVersion = v(32)
             $0.insert(["w-1"], v(34), at: 3)
         },
-        path("the same minor twice", .node("w-1", .repeated, wave: 5)) {
-            for _ in 1...2 { $0.insert(["w-1"], v(34), at: 3) }
-        },
-        path(
-            "a control-plane node after workers of its minor",
-            .skew("w-1", .newerThanServer(target: wanted, server: v(35)), wave: 9),
-            .skew("w-2", .newerThanServer(target: wanted, server: v(35)), wave: 9),
-            .controlPlane(.afterWorkers("cp-3"), wave: 10)
-        ) { $0.waves.swapAt(8, 9) },
-        path("a patch on the way", .wave(.notOnTheWay(v(34, 5), wanted: wanted), wave: 1)) {
-            $0.waves[0].version = v(34, 5)
-        },
-        path(
-            "past the wanted version",
-            .wave(.notOnTheWay(v(37), wanted: wanted), wave: 11),
-            .node("cp-1", .leftBehind(at: v(37), wanted: wanted), wave: 11)
-        ) { $0.insert(["cp-1"], v(37), at: 10) },
-        path("a worker left on the way", .node("w-2", .leftBehind(at: v(35), wanted: wanted), wave: 11)) {
+        path("the same minor twice") { for _ in 1...2 { $0.insert(["w-1"], v(34), at: 3) } }
+            .gives(.node("w-1", .repeated, wave: 5)),
+        path("a control-plane node after workers of its minor") { $0.waves.swapAt(8, 9) }
+            .gives(.skew("w-1", .newerThanServer(target: wanted, server: v(35)), wave: 9))
+            .gives(.skew("w-2", .newerThanServer(target: wanted, server: v(35)), wave: 9))
+            .gives(.controlPlane(.afterWorkers("cp-3"), wave: 10)),
+        path("a patch on the way") { $0.waves[0].version = v(34, 5) }
+            .gives(.wave(.notOnTheWay(v(34, 5), wanted: wanted), wave: 1)),
+        path("past the wanted version") { $0.insert(["cp-1"], v(37), at: 10) }
+            .gives(.wave(.notOnTheWay(v(37), wanted: wanted), wave: 11))
+            .gives(.node("cp-1", .leftBehind(at: v(37), wanted: wanted), wave: 11)),
+        path("a worker left on the way") {
             $0.waves[9].nodes = ["w-1"]
             $0.insert(["w-2"], v(35), at: 10)
-        },
+        }.gives(.node("w-2", .leftBehind(at: v(35), wanted: wanted), wave: 11)),
         path("the leader last in each minor") { $0.leaders = ["cp-3"] },
-        path("the leader first in one minor", .controlPlane(.leaderFirst("cp-1", before: "cp-2"), wave: 4)) {
+        path("the leader first in one minor") {
             $0.leaders = ["cp-1"]
             $0.waves.swapAt(0, 2)
             $0.waves.swapAt(6, 8)
-        },
+        }.gives(.controlPlane(.leaderFirst("cp-1", before: "cp-2"), wave: 4)),
         PlacementCase("a service that names a version", .wave(.needlessVersion(v(35)), wave: 1)) {
             $0.drain(["w-1"], [:], to: v(35))
         },
@@ -107,14 +86,14 @@ struct VerifierPathTests {
     @Test func `the live check goes by the versions that run`() {
         var path = Self.upgrade
         let members: Set<String> = ["cp-1", "cp-2", "cp-3"]
-        for name in members { path[node: name].kubeletVersion = Self.v(34, 1) }
+        for name in members { path[node: name].kubeletVersion = v(34, 1) }
         func refutation(of node: String, to version: Version?) -> [BrokenClaim] {
             path.verifier.refutation(of: [node], rounds: 1, placements: [], settled: members, version: version)
         }
-        #expect(refutation(of: "cp-1", to: Self.v(35)) == [])
-        #expect(refutation(of: "cp-1", to: Self.v(34)) == [.node("cp-1", .repeated, wave: 1)])
-        #expect(refutation(of: "w-1", to: Self.v(34)) == [])
-        let early = BrokenClaim.skew("w-1", .newerThanServer(target: Self.wanted, server: Self.v(34, 1)), wave: 1)
+        #expect(refutation(of: "cp-1", to: v(35)) == [])
+        #expect(refutation(of: "cp-1", to: v(34)) == [.node("cp-1", .repeated, wave: 1)])
+        #expect(refutation(of: "w-1", to: v(34)) == [])
+        let early = BrokenClaim.skew("w-1", .newerThanServer(target: Self.wanted, server: v(34, 1)), wave: 1)
         #expect(refutation(of: "w-1", to: nil) == [early])
     }
 }

@@ -4,14 +4,9 @@ import Testing
 @testable import Planning
 
 /// Five workers in three zones (`w-1`, `w-2` in a, `w-3`, `w-4` in b, `w-5` in c), and waves of a campaign over them.
-struct PlacementScenario {
+@dynamicMemberLookup struct PlacementScenario {
     var builder = ClusterBuilder()
-    var volumes: [Volume] = []
-    var volumeLimits: [String: [String: Int]] = [:]
-    var devices = Devices()
-    var namespaces: [String: Labels] = [:]
-    var leaders: Set<String> = []
-    var missingKinds: Set<Cluster.ObjectKind> = []
+
     var policy = Policy(maxOut: .count(2), defaultBudget: nil)
     var campaign = Campaign(purpose: .service)
     var waves: [Wave] = []
@@ -23,7 +18,7 @@ struct PlacementScenario {
 
     /// A pod `APP-NUMBER` that a ReplicaSet makes again.
     mutating func add(_ name: String, on node: String, _ change: (inout Pod) -> Void = { _ in }) {
-        var pod = Pod(id: ClusterBuilder.id(name), labels: ["app": String(name.prefix { $0 != "-" })], node: node)
+        var pod = Pod(id: shop(name), labels: ["app": String(name.prefix { $0 != "-" })], node: node)
         pod.owner = OwnerReference(kind: "ReplicaSet", name: "owner")
         change(&pod)
         builder.pods.append(pod)
@@ -40,42 +35,29 @@ struct PlacementScenario {
         waves.append(Wave(number: waves.count + 1, rounds: rounds, nodes: nodes, moves: moves, version: version))
     }
 
+    subscript<Value>(dynamicMember path: WritableKeyPath<ClusterBuilder, Value>) -> Value {
+        get { builder[keyPath: path] }
+        set { builder[keyPath: path] = newValue }
+    }
+
     subscript(pod: String) -> Pod {
-        get { builder.pods.first { $0.id.name == pod } ?? Pod(id: ClusterBuilder.id(pod)) }
-        set { builder.changePod(pod) { $0 = newValue } }
+        get { builder[pod] }
+        set { builder[pod] = newValue }
     }
 
     subscript(node name: String) -> Node {
-        get { builder.nodes.first { $0.name == name } ?? Node(name: name, allocatable: .zero) }
-        set { builder.changeNode(name) { $0 = newValue } }
+        get { builder[node: name] }
+        set { builder[node: name] = newValue }
     }
 
-    mutating func renumber() {
-        for index in waves.indices { waves[index].number = index + 1 }
-    }
+    mutating func renumber() { for index in waves.indices { waves[index].number = index + 1 } }
 
     private func place(of pod: String) -> String? {
         let last = waves.flatMap(\.moves).last { $0.pod.name == pod }
         return last?.to ?? builder.pods.first { $0.id.name == pod }?.node
     }
 
-    var cluster: Cluster {
-        var cluster = Cluster(
-            nodes: builder.nodes,
-            pods: builder.pods,
-            workloads: builder.workloads,
-            budgets: builder.budgets,
-            volumes: volumes,
-            volumeLimits: volumeLimits,
-            devices: devices,
-            namespaces: namespaces,
-            leaders: leaders,
-            missingKinds: missingKinds,
-            serverVersion: builder.serverVersion
-        )
-        cluster.emulatedVersion = builder.emulatedVersion
-        return cluster
-    }
+    var cluster: Cluster { builder.cluster }
 
     var verifier: PlanVerifier { PlanVerifier(cluster: cluster, policy: policy, campaign: campaign) }
 
@@ -91,18 +73,23 @@ struct PlacementScenario {
 
 /// A scenario and all that the verifier must say to it.
 struct PlacementCase: Sendable, CustomTestStringConvertible {
+    typealias Change = @Sendable (inout PlacementScenario) -> Void
+
     var testDescription: String
     var expected: [BrokenClaim]
-    var build: @Sendable (inout PlacementScenario) -> Void
+    var build: Change
 
-    init(_ name: String, _ expected: BrokenClaim..., build: @escaping @Sendable (inout PlacementScenario) -> Void) {
+    init(_ name: String, _ expected: BrokenClaim..., build: @escaping Change) {
         self.init(name, expected, build: build)
     }
 
-    init(_ name: String, _ expected: [BrokenClaim], build: @escaping @Sendable (inout PlacementScenario) -> Void) {
-        testDescription = name
-        self.expected = expected
-        self.build = build
+    init(_ name: String, _ expected: [BrokenClaim], build: @escaping Change) {
+        (testDescription, self.expected, self.build) = (name, expected, build)
+    }
+
+    /// - Parameter claims: what the verifier says, after all that was named before.
+    func gives(_ claims: BrokenClaim...) -> PlacementCase {
+        PlacementCase(testDescription, expected + claims, build: build)
     }
 
     /// - Parameter isLive: the first wave has the same answer on the live cluster.
@@ -119,16 +106,20 @@ extension BrokenClaim {
     var isOneLine: Bool { "\(self)".hasPrefix("wave \(waveNumber): ") && !"\(self)".contains("\n") }
 }
 
+extension BrokenClaim.TargetFault {
+    /// The name of its case, if that has values.
+    var rule: String? { Mirror(reflecting: self).children.first?.label }
+}
+
 /// A case of one wave.
 ///
 /// - Parameter pods: the node of each, and after `>` the one where the wave sends it.
 func moving(
     _ name: String,
     _ pods: KeyValuePairs<String, String>,
-    _ expected: BrokenClaim...,
-    change: @escaping @Sendable (inout PlacementScenario) -> Void = { _ in }
+    change: @escaping PlacementCase.Change = { _ in }
 ) -> PlacementCase {
-    PlacementCase(name, expected) { scenario in
+    PlacementCase(name) { scenario in
         var wave = Wave(number: 1, rounds: 1, nodes: [], moves: [])
         for (pod, way) in pods {
             let stops = way.split(separator: ">").map(String.init)
@@ -142,13 +133,17 @@ func moving(
     }
 }
 
-func move(_ pod: String, _ from: String, _ to: String) -> Move {
-    Move(pod: ClusterBuilder.id(pod), from: from, to: to)
-}
+func move(_ pod: String, _ from: String, _ to: String) -> Move { Move(pod: shop(pod), from: from, to: to) }
 
 /// A pod of `shop` that cannot go where its move says.
 func refused(_ pod: String, _ node: String, _ fault: BrokenClaim.TargetFault, wave: Int = 1) -> BrokenClaim {
-    .target(ClusterBuilder.id(pod), to: node, fault, wave: wave)
+    .target(shop(pod), to: node, fault, wave: wave)
+}
+
+/// More evictions than a budget allows.
+func overspent(_ name: String, _ evictions: Int, of allowed: Int, rounds: Int = 1, wave: Int = 1) -> BrokenClaim {
+    // A default one is called by the kind and the name of its workload.
+    .budget(name, evictions: evictions, allowed: allowed, rounds: rounds, isDefault: name.contains(" "), wave: wave)
 }
 
 func domain(_ key: String, _ value: String) -> BrokenClaim.Domain { BrokenClaim.Domain(key: key, value: value) }
@@ -165,4 +160,13 @@ func term(_ app: String, _ key: String = zoneKey) -> PodAffinityTerm {
 
 func inZones(_ zones: String...) -> NodeSelectorTerm {
     NodeSelectorTerm(matchExpressions: [.init(key: zoneKey, operator: .in, values: zones)])
+}
+
+func onHosts(_ hosts: String...) -> NodeSelectorTerm {
+    NodeSelectorTerm(matchExpressions: [.init(key: hostKey, operator: .in, values: hosts)])
+}
+
+/// The pods of `app` are spread by at most one.
+func evenly(_ app: String, over key: String) -> TopologySpread {
+    TopologySpread(maxSkew: 1, topologyKey: key, selector: selector(app: app))
 }

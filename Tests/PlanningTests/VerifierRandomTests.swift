@@ -10,15 +10,14 @@ struct VerifierRandomTests {
         var random = SplitMix(seed: seed)
         let cluster = Self.cluster(&random)
         let plan = NaivePlanner(cluster: cluster).plan()
-        let verifier = PlanVerifier(cluster: cluster, policy: plan.policy, campaign: plan.campaign)
         let recount = NaiveRecount(cluster: cluster, maxOut: 1)
-        #expect(verifier.brokenClaims(of: plan) == [])
+        #expect(plan.brokenClaims(on: cluster) == [])
         #expect(recount.accepts(plan.waves))
         guard !plan.waves.isEmpty else { return }
         for _ in 0..<40 {
             var changed = plan
             Self.mutate(&changed.waves, &random)
-            let claims = verifier.brokenClaims(of: changed)
+            let claims = changed.brokenClaims(on: cluster)
             #expect(claims.isEmpty == recount.accepts(changed.waves), "\(claims) for \(changed.waves)")
         }
     }
@@ -31,8 +30,7 @@ struct VerifierRandomTests {
             var plan = NaivePlanner(cluster: cluster).plan()
             guard !plan.waves.isEmpty else { continue }
             Self.mutate(&plan.waves, &random)
-            let verifier = PlanVerifier(cluster: cluster, policy: plan.policy, campaign: plan.campaign)
-            verdicts.insert(verifier.brokenClaims(of: plan).isEmpty)
+            verdicts.insert(plan.brokenClaims(on: cluster).isEmpty)
         }
         #expect(verdicts == [true, false])
     }
@@ -45,7 +43,7 @@ struct VerifierRandomTests {
                     "w-\(Int.random(in: 1...count, using: &random))"
                 }
                 let cpu = Int64.random(in: 1...12, using: &random) * 100
-                builder.addWorkload("app-\(number)", on: places, requests: Resources(cpu: cpu, pods: 1))
+                builder.addWorkload("app-\(number)", on: places, cpu: cpu)
                 if Bool.random(using: &random) {
                     let size = CountOrPercent.count(Int.random(in: 1...2, using: &random))
                     builder.addBudget("app-\(number)", app: "app-\(number)", .maxUnavailable(size))
@@ -85,14 +83,7 @@ private struct NaivePlanner {
             let wave = wave(for: node.name, after: waves, recount)
             if let wave, recount.accepts(waves + [wave]) { waves.append(wave) }
         }
-        return Plan(
-            campaign: Campaign(purpose: .service),
-            policy: Policy(maxOut: .count(1)),
-            createdAt: Instant(milliseconds: 0),
-            waves: waves,
-            findings: [],
-            bounds: Bounds(waves: 0, rounds: 0, evictions: 0)
-        )
+        return Plan(waves, Campaign(purpose: .service), Policy(maxOut: .count(1)))
     }
 
     private func wave(for node: String, after waves: [Wave], _ recount: NaiveRecount) -> Wave? {

@@ -13,10 +13,7 @@ struct VerifierSchedulerTests {
         let scenario = RandomPlacement(&random).scenario
         let claims = scenario.claims
         let isOnlySpread =
-            !claims.isEmpty
-            && claims.allSatisfy { claim in
-                if case .target(_, _, .spread, _) = claim { true } else { false }
-            }
+            !claims.isEmpty && claims.allSatisfy { if case .target(_, _, .spread, _) = $0 { true } else { false } }
         let findsOrder = OneByOneScheduler(scenario).findsOrder()
         #expect(claims.isEmpty == findsOrder || isOnlySpread, "\(claims) for \(scenario.waves[0].moves)")
     }
@@ -28,30 +25,15 @@ struct VerifierSchedulerTests {
             var random = SplitMix(seed: seed)
             let claims = RandomPlacement(&random).scenario.claims
             if claims.isEmpty { accepted += 1 }
-            for case .target(_, _, let fault, _) in claims { rules.insert(Self.name(of: fault)) }
+            for case .target(_, _, let fault, _) in claims {
+                rules.insert(fault == .nodeSelector ? "nodeSelector" : fault.rule ?? "another")
+            }
         }
         #expect((120...480).contains(accepted))
-        #expect(
-            rules == [
-                "antiAffinity", "foreignAntiAffinity", "affinity", "affinityKey", "spread", "spreadKey", "hostPort",
-                "nodeSelector",
-            ]
-        )
+        let affinities: Set = ["antiAffinity", "foreignAntiAffinity", "affinity", "affinityKey"]
+        #expect(rules == affinities.union(["spread", "spreadKey", "hostPort", "nodeSelector"]))
     }
 
-    private static func name(of fault: BrokenClaim.TargetFault) -> String {
-        switch fault {
-        case .antiAffinity: "antiAffinity"
-        case .foreignAntiAffinity: "foreignAntiAffinity"
-        case .affinity: "affinity"
-        case .affinityKey: "affinityKey"
-        case .spread: "spread"
-        case .spreadKey: "spreadKey"
-        case .hostPort: "hostPort"
-        case .nodeSelector: "nodeSelector"
-        default: "another"
-        }
-    }
 }
 
 /// Five nodes, a handful of pods with rules about each other, and one wave with moves by chance.
@@ -60,9 +42,9 @@ private struct RandomPlacement {
 
     init(_ random: inout SplitMix) {
         func below(_ bound: Int) -> Int { Int.random(in: 0..<bound, using: &random) }
-        if below(3) == 0 { scenario.builder.changeNode("w-\(1 + below(5))") { $0.labels[zoneKey] = nil } }
-        if below(3) == 0 { scenario.builder.changeNode("w-5") { $0.labels["disk"] = "ssd" } }
-        if below(4) == 0 { scenario.builder.changeNode("w-4") { $0.unschedulable = true } }
+        if below(3) == 0 { scenario[node: "w-\(1 + below(5))"].labels[zoneKey] = nil }
+        if below(3) == 0 { scenario[node: "w-5"].labels["disk"] = "ssd" }
+        if below(4) == 0 { scenario[node: "w-4"].unschedulable = true }
         let kinds = Set((0..<2).map { _ in below(5) })
         for number in 1...(3 + below(5)) {
             let app = ["a", "b", "c"][below(3)]
@@ -158,9 +140,7 @@ private struct OneByOneScheduler {
 
     private func passesRepulsion(_ pod: Pod, _ node: Node, _ placed: [Pod]) -> Bool {
         placed.allSatisfy { other in
-            !pod.podAntiAffinity.contains {
-                $0.selects(other, namespaces: [:]) && share($0.topologyKey, other, node)
-            }
+            !pod.podAntiAffinity.contains { $0.selects(other, namespaces: [:]) && share($0.topologyKey, other, node) }
                 && !other.podAntiAffinity.contains {
                     $0.selects(pod, namespaces: [:]) && share($0.topologyKey, other, node)
                 }

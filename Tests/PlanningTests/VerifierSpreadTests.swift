@@ -39,27 +39,30 @@ struct VerifierSpreadTests {
         moving("a pod that does not match its own spread is not counted", ["web-1": "w-1>w-4", "db-1": "w-3"]) {
             $0.spread { $0.topologySpread[0].selector = selector(app: "db") }
         },
-        moving("nor excused", ["web-1": "w-1>w-4", "db-1": "w-3", "db-2": "w-4"], skewed("w-4", b)) {
+        moving("nor excused", ["web-1": "w-1>w-4", "db-1": "w-3", "db-2": "w-4"]) {
             $0.spread { $0.topologySpread[0].selector = selector(app: "db") }
-        },
+        }.gives(skewed("w-4", b)),
         moving("pods at rest may be skewed", ["db-1": "w-1>w-3", "web-1": "w-3", "web-2": "w-3"]) { $0.spread() },
-        moving("each rule by itself", ["web-1": "w-1>w-3", "web-2": "w-3"], skewed("w-3", domain(hostKey, "w-3"))) {
+        moving("each rule by itself", ["web-1": "w-1>w-3", "web-2": "w-3"]) {
             $0.spread {
                 $0.topologySpread[0].maxSkew = 5
-                let byHost = TopologySpread(maxSkew: 1, topologyKey: hostKey, selector: selector(app: "web"))
+                let byHost = evenly("web", over: hostKey)
                 $0.topologySpread.append(byHost)
             }
-        },
+        }.gives(skewed("w-3", domain(hostKey, "w-3"))),
     ]
 
     /// `web-1` leaves zone a, where `web-8` stays, for zone b, where `web-2` is; nobody is in zone c, which is `w-5`.
     static func toZoneB(
         _ name: String,
         isLegal: Bool = true,
-        _ change: @escaping @Sendable (inout PlacementScenario) -> Void
+        _ change: @escaping PlacementCase.Change
     ) -> PlacementCase {
         let pods: KeyValuePairs = ["web-1": "w-1>w-4", "web-2": "w-3", "web-8": "w-2"]
-        return isLegal ? moving(name, pods, change: change) : moving(name, pods, skewed("w-4", b), change: change)
+        return isLegal
+            ? moving(name, pods, change: change)
+            : moving(name, pods, change: change)
+                .gives(skewed("w-4", b))
     }
 
     /// One `web` is on each of the five nodes, spread by host.
@@ -79,18 +82,16 @@ struct VerifierSpreadTests {
     }
 
     static let fields: [PlacementCase] = [
-        moving(
-            "fewer domains than wanted",
-            ["web-1": "w-1>w-2", "web-2": "w-2", "web-3": "w-3", "web-4": "w-5"],
-            skewed("w-2", domain(zoneKey, "a"))
-        ) { $0.spread { $0.topologySpread[0].minDomains = 4 } },
+        moving("fewer domains than wanted", ["web-1": "w-1>w-2", "web-2": "w-2", "web-3": "w-3", "web-4": "w-5"]) {
+            $0.spread { $0.topologySpread[0].minDomains = 4 }
+        }.gives(skewed("w-2", domain(zoneKey, "a"))),
         moving("as many domains as wanted", ["web-1": "w-1>w-2", "web-2": "w-2", "web-3": "w-3", "web-4": "w-5"]) {
             $0.spread { $0.topologySpread[0].minDomains = 3 }
         },
-        moving("the target lacks the key", ["web-1": "w-1>w-4"], refused("web-1", "w-4", .spreadKey(zoneKey))) {
+        moving("the target lacks the key", ["web-1": "w-1>w-4"]) {
             $0.spread()
             $0[node: "w-4"].labels[zoneKey] = nil
-        },
+        }.gives(refused("web-1", "w-4", .spreadKey(zoneKey))),
         moving("a node without one of the keys does not count", ["web-1": "w-1>w-4", "web-2": "w-3", "web-3": "w-5"]) {
             $0.spread { $0.topologySpread.append(TopologySpread(maxSkew: 9, topologyKey: "rack", selector: nil)) }
             // Zone b has `w-4` alone and nobody there: `web-2` on `w-3` is not seen.
@@ -134,7 +135,7 @@ extension PlacementScenario {
     /// Spreads the pods of `web` over the zones by at most one.
     fileprivate mutating func spread(change: (inout Pod) -> Void = { _ in }) {
         for index in builder.pods.indices where builder.pods[index].labels["app"] == "web" {
-            let rule = TopologySpread(maxSkew: 1, topologyKey: zoneKey, selector: selector(app: "web"))
+            let rule = evenly("web", over: zoneKey)
             builder.pods[index].topologySpread = [rule]
             change(&builder.pods[index])
         }

@@ -8,7 +8,8 @@ struct VerifierVolumeTests {
         example.check()
     }
 
-    static let data = ClusterBuilder.id("data")
+    static let data = shop("data")
+    static let local = Volume(claim: data, binding: bound.binding, nodeAffinity: [onHosts("w-1")], isLocal: true)
     static let bound = Volume(claim: data, binding: .bound(volume: "pv-1"))
 
     /// `db-1` with the claim `data` leaves `w-1`.
@@ -17,7 +18,7 @@ struct VerifierVolumeTests {
         to node: String = "w-5",
         _ volume: Volume?,
         _ expected: BrokenClaim.TargetFault? = nil,
-        change: @escaping @Sendable (inout PlacementScenario) -> Void = { _ in }
+        change: @escaping PlacementCase.Change = { _ in }
     ) -> PlacementCase {
         PlacementCase(name, expected.map { [refused("db-1", node, $0)] } ?? []) {
             $0.volumes = volume.map { [$0] } ?? []
@@ -36,27 +37,11 @@ struct VerifierVolumeTests {
         database("waits for its pod", Volume(claim: data, binding: .waitsForPod)),
         database("unknown", nil, .unknownVolume(data)),
         database("unknown in a picture without volumes", nil) { $0.missingKinds = [.volumes] },
-        database(
-            "of another namespace",
-            Volume(claim: ClaimID(namespace: "other", name: "data"), binding: .waitsForPod),
-            .unknownVolume(data)
-        ),
+        database("of another namespace", bound, .unknownVolume(data)) { $0.volumes[0].claim.namespace = "other" },
         database("in its zone", to: "w-2", zonal(["a"])),
         database("in one of two zones", zonal(["a", "c"])),
         database("to a node without zone labels", zonal(["a"])) { $0[node: "w-5"].labels[zoneKey] = nil },
-        database(
-            "local to its node",
-            to: "w-2",
-            Volume(
-                claim: data,
-                binding: .bound(volume: "pv-1"),
-                nodeAffinity: [
-                    NodeSelectorTerm(matchExpressions: [.init(key: hostKey, operator: .in, values: ["w-1"])])
-                ],
-                isLocal: true
-            ),
-            .unreachableVolume(data)
-        ),
+        database("local to its node", to: "w-2", local, .unreachableVolume(data)),
     ]
 
     static func shared(forOnePod: Bool = false) -> Volume {
@@ -64,7 +49,7 @@ struct VerifierVolumeTests {
     }
 
     static func attached(_ node: String, by pod: String) -> BrokenClaim.TargetFault {
-        .attachedVolume(data, by: ClusterBuilder.id(pod), node: node)
+        .attachedVolume(data, by: shop(pod), node: node)
     }
 
     static let sharing: [PlacementCase] = [
@@ -93,7 +78,7 @@ struct VerifierVolumeTests {
             "for one pod, and one waits",
             to: "w-3",
             shared(forOnePod: true),
-            .takenVolume(data, by: ClusterBuilder.id("db-2"))
+            .takenVolume(data, by: shop("db-2"))
         ) {
             $0.addSecond(on: "w-3")
             ($0["db-2"].node, $0["db-2"].phase) = (nil, .pending)
@@ -122,7 +107,7 @@ struct VerifierHostPortTests {
         scenario.add("web-1", on: "w-1") { $0.hostPorts = [HostPort(port: 9), wanted] }
         scenario.add("db-1", on: "w-3") { $0.hostPorts = [taken, HostPort(port: 7)] }
         scenario.drain(["w-1"], ["web-1": "w-3"])
-        let expected = refused("web-1", "w-3", .hostPort(wanted, with: ClusterBuilder.id("db-1")))
+        let expected = refused("web-1", "w-3", .hostPort(wanted, with: shop("db-1")))
         for kind in ["ReplicaSet", "DaemonSet", "Node"] {
             scenario["db-1"].owner?.kind = kind
             scenario["db-1"].isMirror = kind == "Node"
@@ -135,13 +120,11 @@ struct VerifierHostPortTests {
 
     @Test func `two pods that come together bind no port twice either`() {
         func taken(_ pod: String, by other: String) -> BrokenClaim {
-            refused(pod, "w-3", .hostPort(HostPort(port: 80), with: ClusterBuilder.id(other)))
+            refused(pod, "w-3", .hostPort(HostPort(port: 80), with: shop(other)))
         }
-        moving(
-            "together",
-            ["web-1": "w-1>w-3", "web-2": "w-2>w-3"],
-            taken("web-1", by: "web-2"),
-            taken("web-2", by: "web-1")
-        ) { for pod in ["web-1", "web-2"] { $0[pod].hostPorts = [HostPort(port: 80)] } }.check()
+        moving("together", ["web-1": "w-1>w-3", "web-2": "w-2>w-3"]) {
+            for pod in ["web-1", "web-2"] { $0[pod].hostPorts = [HostPort(port: 80)] }
+        }
+        .gives(taken("web-1", by: "web-2"), taken("web-2", by: "web-1")).check()
     }
 }

@@ -10,17 +10,18 @@ struct VerifierWaiverTests {
         var rules: [Finding.Rule]
         var subjects: [String]
         var without: BrokenClaim
-        var build: @Sendable (inout PlacementScenario) -> Void
+        var build: PlacementCase.Change
 
         init(
             _ name: String,
             _ rules: [Finding.Rule],
             _ subjects: [String],
             _ without: BrokenClaim,
-            build: @escaping @Sendable (inout PlacementScenario) -> Void
+            build: @escaping PlacementCase.Change
         ) {
-            (testDescription, self.rules, self.subjects, self.without) = (name, rules, subjects, without)
-            self.build = build
+            (testDescription, self.rules, self.subjects, self.without, self.build) = (
+                name, rules, subjects, without, build
+            )
         }
 
         func claims(_ rule: Finding.Rule?, _ subject: String, expires: Int64 = 2000) -> [BrokenClaim] {
@@ -30,7 +31,7 @@ struct VerifierWaiverTests {
         }
     }
 
-    @Test(arguments: cases) func `a waiver lets pass what it names until it expires`(example: Case) {
+    @Test(arguments: cases) func `a waiver lets pass what it names until it expires, and nothing else`(example: Case) {
         #expect(example.claims(nil, "").contains(example.without))
         for rule in example.rules {
             for subject in example.subjects {
@@ -38,11 +39,8 @@ struct VerifierWaiverTests {
                 #expect(example.claims(rule, subject, expires: 1001) == [], "\(rule) \(subject)")
                 #expect(example.claims(rule, subject, expires: 1000).contains(example.without), "\(rule) \(subject)")
             }
+            #expect(example.claims(rule, "shop/other").contains(example.without))
         }
-    }
-
-    @Test(arguments: cases) func `a waiver of another subject or rule lets nothing pass`(example: Case) {
-        for rule in example.rules { #expect(example.claims(rule, "shop/other").contains(example.without)) }
         for rule in Finding.Rule.allCases where !example.rules.contains(rule) {
             for subject in example.subjects {
                 #expect(example.claims(rule, subject).contains(example.without), "\(rule) \(subject)")
@@ -53,12 +51,12 @@ struct VerifierWaiverTests {
     static let limits: [Finding.Rule] = [.impossibleBudget, .spentBudget, .unhealthyPods, .uncountedBudget]
 
     static let cases: [Case] = [
-        Case("a budget of none", limits, ["shop/web"], spent("shop/web", 1, of: 0)) {
+        Case("a budget of none", limits, ["shop/web"], overspent("shop/web", 1, of: 0)) {
             $0.add("web-1", on: "w-1")
             $0.builder.addBudget("web", app: "web", .maxUnavailable(.count(0)))
             $0.drain(["w-1"], ["web-1": "w-3"])
         },
-        Case("a default of none", limits, ["shop/web"], spent("Deployment shop/web", 1, of: 0, isDefault: true)) {
+        Case("a default of none", limits, ["shop/web"], overspent("Deployment shop/web", 1, of: 0)) {
             $0.policy.defaultBudget = .count(0)
             $0.builder.addWorkload("web", on: ["w-1"])
             $0.drain(["w-1"], ["web-1": "w-3"])
@@ -74,7 +72,7 @@ struct VerifierWaiverTests {
             "a pod that waits for its own node while another of its budget leaves",
             [.pinnedPod, .noRoom, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort],
             ["shop/web-1"],
-            .move(web, .waitsBeside(ClusterBuilder.id("web-2")), wave: 1)
+            .move(web, .waitsBeside(shop("web-2")), wave: 1)
         ) {
             $0.add("web-1", on: "w-1") { $0.nodeSelector = [hostKey: "w-1"] }
             $0.add("web-2", on: "w-2")
@@ -100,19 +98,15 @@ struct VerifierWaiverTests {
             ["cp-2"],
             .controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
         ) {
-            for name in ["cp-1", "cp-2", "cp-3"] { $0.builder.addNode(name, isControlPlane: true) }
+            $0.builder.addControlPlane()
             $0[node: "cp-1"].ready = false
             $0.drain(["cp-2"], [:])
         },
     ]
 }
 
-private let web = ClusterBuilder.id("web-1")
-private let bothBudgets = BrokenClaim.MoveFault.twoBudgets([ClusterBuilder.id("all"), ClusterBuilder.id("web")])
-
-private func spent(_ name: String, _ evictions: Int, of allowed: Int, isDefault: Bool = false) -> BrokenClaim {
-    .budget(name, evictions: evictions, allowed: allowed, rounds: 1, isDefault: isDefault, wave: 1)
-}
+private let web = shop("web-1")
+private let bothBudgets = BrokenClaim.MoveFault.twoBudgets([shop("all"), shop("web")])
 
 private func waived(_ rule: Finding.Rule, _ subject: String, expires: Int64 = 2000) -> PlacementScenario {
     var scenario = PlacementScenario()
@@ -128,7 +122,7 @@ struct VerifierWaivedMoveTests {
     static let caveat = Caveat.immovable(why: "its update has paused", fix: "finish it")
 
     static let cases: [PlacementCase] = [
-        PlacementCase("each of two budgets must allow the eviction", spent("shop/none", 1, of: 0)) {
+        PlacementCase("each of two budgets must allow the eviction", overspent("shop/none", 1, of: 0)) {
             $0 = waived(.twoBudgets, "shop/web-1")
             $0.addUnderTwoBudgets()
             $0.builder.addBudget("none", app: "web", .maxUnavailable(.count(0)))
@@ -137,38 +131,34 @@ struct VerifierWaivedMoveTests {
             $0.addUnderTwoBudgets()
             $0.builder.budgets[0].rule = .maxUnavailable(.count(0))
         },
-        moving("no more than one at a time", ["web-1": "w-1>w-3", "web-2": "w-2>w-3"], spent("shop/web", 2, of: 1)) {
+        moving("no more than one at a time", ["web-1": "w-1>w-3", "web-2": "w-2>w-3"]) {
             $0.policy.waivers = [Waiver(.spentBudget, "shop/web")]
             $0.builder.addBudget("web", app: "web", .maxUnavailable(.count(0)))
-        },
-        moving("a pod that no run can move", ["web-1": "w-1>w-3"], .move(web, .unproven(caveat), wave: 1)) {
+        }.gives(overspent("shop/web", 2, of: 1)),
+        moving("a pod that no run can move", ["web-1": "w-1>w-3"]) {
             $0.policy.waivers = ["shop/web-1", "w-1"].map { Waiver(.evictionForbidden, $0) }
             $0["web-1"].caveats = [caveat]
-        },
-        moving("nobody waits for a node that is replaced", ["web-1": "w-1>w-1"], refused("web-1", "w-1", .inWave)) {
+        }.gives(.move(web, .unproven(caveat), wave: 1)),
+        moving("nobody waits for a node that is replaced", ["web-1": "w-1>w-1"]) {
             $0.policy.waivers = [Waiver(.pinnedPod, "shop/web-1")]
             $0.campaign.purpose = .replace(node: "w-1", with: nil)
-        },
-        moving(
-            "a pod that waits holds its node's room after the wave",
-            ["big-1": "w-1>w-1", "web-1": "w-5"],
-            .room("w-1", .init(resource: "cpu", wanted: 300, free: 200), wave: 2)
-        ) {
+        }.gives(refused("web-1", "w-1", .inWave)),
+        moving("a pod that waits holds its node's room after the wave", ["big-1": "w-1>w-1", "web-1": "w-5"]) {
             $0.policy.waivers = [Waiver(.noRoom, "shop/big-1")]
             $0[node: "w-1"].allocatable.cpu = 1000
             ($0["big-1"].requests.cpu, $0["web-1"].requests.cpu) = (800, 300)
             $0.drain(["w-5"], ["web-1": "w-1"])
-        },
+        }.gives(.room("w-1", .init(resource: "cpu", wanted: 300, free: 200), wave: 2)),
         moving(
             "a pod that waits is nobody's fellow, but keeps those away whom it repels",
-            ["db-1": "w-1>w-1", "web-1": "w-1>w-2", "api-1": "w-3>w-2"],
-            refused("api-1", "w-2", .foreignAntiAffinity(of: ClusterBuilder.id("db-1"), in: domain(zoneKey, "a"))),
-            refused("web-1", "w-2", .affinity(in: domain(zoneKey, "a")))
+            ["db-1": "w-1>w-1", "web-1": "w-1>w-2", "api-1": "w-3>w-2"]
         ) {
             $0.policy.waivers = [Waiver(.pinnedPod, "shop/db-1")]
             $0["db-1"].podAntiAffinity = [term("api")]
             $0["web-1"].podAffinity = [term("db")]
-        },
+        }
+        .gives(refused("api-1", "w-2", .foreignAntiAffinity(of: shop("db-1"), in: domain(zoneKey, "a"))))
+        .gives(refused("web-1", "w-2", .affinity(in: domain(zoneKey, "a")))),
     ]
 
     @Test func `a bare pod that has ended holds nothing`() {
@@ -190,9 +180,7 @@ struct VerifierWaivedMoveTests {
     @Test func `a pod that waits is not counted where others are spread`() {
         var scenario = waived(.volume, "shop/web-1")
         for (pod, node) in ["web-1": "w-1", "web-2": "w-3", "web-3": "w-5"] as KeyValuePairs {
-            scenario.add(pod, on: node) {
-                $0.topologySpread = [TopologySpread(maxSkew: 1, topologyKey: zoneKey, selector: selector(app: "web"))]
-            }
+            scenario.add(pod, on: node) { $0.topologySpread = [evenly("web", over: zoneKey)] }
         }
         scenario.drain(["w-1", "w-3"], ["web-1": "w-1", "web-2": "w-4"])
         #expect(scenario.claims == [])
