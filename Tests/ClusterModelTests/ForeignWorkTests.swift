@@ -2,156 +2,92 @@ import ClusterModel
 import Testing
 
 struct ForeignWorkTests {
-    struct Case: Sendable, CustomTestStringConvertible {
-        var testDescription: String
-        var labels: Labels = [:]
-        var annotations: Labels = [:]
-        var taint: Taint?
+    /// What others write on a node.
+    enum Sign {
+        case label(String, String)
+        case annotation(String, String = "")
+        case taint(String, String = "", Taint.Effect = .noSchedule)
         /// One that is True.
-        var condition: String?
-        var stage: ForeignWork.Stage?
+        case condition(String)
+    }
 
-        var work: ForeignWork? {
-            let conditions = condition.map { [$0: ""] } ?? [:]
-            return ForeignWork(
-                labels: labels,
-                annotations: annotations,
-                taints: taint.map { [$0] } ?? [],
-                conditions: conditions
-            )
+    private func work(_ signs: [Sign]) -> ForeignWork? {
+        var (labels, annotations, conditions, taints): (Labels, Labels, [String: String], [Taint]) = ([:], [:], [:], [])
+        for sign in signs {
+            switch sign {
+            case .label(let key, let value): labels[key] = value
+            case .annotation(let key, let value): annotations[key] = value
+            case .taint(let key, let value, let effect): taints.append(Taint(key: key, value: value, effect: effect))
+            case .condition(let type): conditions[type] = ""
+            }
         }
+        return ForeignWork(labels: labels, annotations: annotations, taints: taints, conditions: conditions)
     }
 
-    @Test(arguments: cases + operators + idlers) func `what others write on a node tells whether they are at work`(
-        example: Case
-    ) {
-        #expect(example.work?.stage == example.stage)
-        if example.stage != nil { #expect(example.work?.worker == example.testDescription) }
+    private static func openShift(_ key: String, _ value: String) -> Sign {
+        .annotation("machineconfiguration.openshift.io/\(key)", value)
     }
 
-    private static let openShift = "machineconfiguration.openshift.io"
+    private static let drain = [openShift("desiredDrain", "drain-b"), openShift("lastAppliedDrain", "uncordon-a")]
+    private static let aws = "aws-node-termination-handler"
 
-    static let cases: [Case] = [
-        Case(
-            testDescription: "the machine-config operator",
-            annotations: ["\(openShift)/state": "Degraded"],
-            stage: .working
+    /// By what the sources and manuals of the operators say that they write.
+    static let workers: [(name: String, stage: ForeignWork.Stage, signs: [Sign])] = [
+        ("the machine-config operator", .working, [openShift("state", "Degraded")]),
+        ("the machine-config operator", .working, [openShift("state", "Done")] + drain),
+        ("kured", .working, [.annotation("weave.works/kured-reboot-in-progress", "2026-12-01T00:00:00Z")]),
+        ("the GPU operator", .working, [.label("nvidia.com/gpu-driver-upgrade-state", "drain-required")]),
+        ("the cluster autoscaler", .deleting, [.taint("ToBeDeletedByClusterAutoscaler", "1700000000")]),
+        (
+            "the cluster autoscaler", .maybeDeleting,
+            [.taint("DeletionCandidateOfClusterAutoscaler", "1700000000", .preferNoSchedule)]
         ),
-        Case(
-            testDescription: "the machine-config operator",
-            annotations: [
-                "\(openShift)/state": "Done", "\(openShift)/desiredDrain": "drain-b",
-                "\(openShift)/lastAppliedDrain": "uncordon-a",
-            ],
-            stage: .working
+        ("Karpenter", .deleting, [.taint("karpenter.sh/disruption", "disrupting")]),
+        ("Karpenter", .deleting, [.taint("karpenter.sh/disrupted")]),
+        ("Deckhouse", .working, [.annotation("update.node.deckhouse.io/approved")]),
+        ("Deckhouse", .working, [.annotation("update.node.deckhouse.io/drained")]),
+        (
+            "the NVIDIA network operator", .working,
+            [.label("nvidia.com/ofed-driver-upgrade-state", "pod-restart-required")]
         ),
-        Case(
-            testDescription: "a machine-config operator that is done",
-            annotations: [
-                "\(openShift)/state": "Done", "\(openShift)/desiredConfig": "a", "\(openShift)/currentConfig": "a",
-            ]
+        ("the AMD GPU operator", .working, [.taint("amd-gpu-driver-upgrade", "true")]),
+        ("the maintenance-controller", .working, [.label("cloud.sap/maintenance-state", "in-maintenance")]),
+        (
+            "the self node remediation operator", .working,
+            [.taint("remediation.medik8s.io/self-node-remediation", "", .noExecute)]
         ),
-        Case(
-            testDescription: "kured",
-            annotations: ["weave.works/kured-reboot-in-progress": "2026-12-01T00:00:00Z"],
-            stage: .working
+        ("AKS", .working, [.taint("remediator.kubernetes.azure.com/unschedulable")]),
+        (
+            "the AWS node termination handler", .working,
+            [.label("\(aws)/action", "UncordonAfterReboot"), .taint("\(aws)/scheduled-maintenance")]
         ),
-        Case(
-            testDescription: "a reboot that kured has done",
-            annotations: ["weave.works/kured-most-recent-reboot-needed": "2026-12-01T00:00:00Z"]
-        ),
-        Case(
-            testDescription: "the GPU operator",
-            labels: ["nvidia.com/gpu-driver-upgrade-state": "drain-required"],
-            stage: .working
-        ),
-        Case(
-            testDescription: "a driver that is up to date",
-            labels: ["nvidia.com/gpu-driver-upgrade-state": "upgrade-done"]
-        ),
-        Case(
-            testDescription: "the cluster autoscaler",
-            taint: Taint(key: "ToBeDeletedByClusterAutoscaler", value: "1700000000", effect: .noSchedule),
-            stage: .deleting
-        ),
-        Case(
-            testDescription: "the cluster autoscaler",
-            taint: Taint(key: "DeletionCandidateOfClusterAutoscaler", value: "1700000000", effect: .preferNoSchedule),
-            stage: .maybeDeleting
-        ),
-        Case(
-            testDescription: "Karpenter",
-            taint: Taint(key: "karpenter.sh/disruption", value: "disrupting", effect: .noSchedule),
-            stage: .deleting
-        ),
-        Case(testDescription: "a taint of one's own", taint: Taint(key: "gpu", effect: .noSchedule)),
-    ]
-
-    /// Further operators, by what their sources and manuals say that they write.
-    static let operators: [Case] = [
-        Case(testDescription: "Deckhouse", annotations: ["update.node.deckhouse.io/approved": ""], stage: .working),
-        Case(testDescription: "Deckhouse", annotations: ["update.node.deckhouse.io/drained": ""], stage: .working),
-        Case(
-            testDescription: "the NVIDIA network operator",
-            labels: ["nvidia.com/ofed-driver-upgrade-state": "pod-restart-required"],
-            stage: .working
-        ),
-        Case(
-            testDescription: "the AMD GPU operator",
-            taint: Taint(key: "amd-gpu-driver-upgrade", value: "true", effect: .noSchedule),
-            stage: .working
-        ),
-        Case(
-            testDescription: "the maintenance-controller",
-            labels: ["cloud.sap/maintenance-state": "in-maintenance"],
-            stage: .working
-        ),
-        Case(
-            testDescription: "the self node remediation operator",
-            taint: Taint(key: "remediation.medik8s.io/self-node-remediation", effect: .noExecute),
-            stage: .working
-        ),
-        Case(
-            testDescription: "AKS",
-            taint: Taint(key: "remediator.kubernetes.azure.com/unschedulable", effect: .noSchedule),
-            stage: .working
-        ),
-        Case(
-            testDescription: "the AWS node termination handler",
-            labels: ["aws-node-termination-handler/action": "UncordonAfterReboot"],
-            taint: Taint(key: "aws-node-termination-handler/scheduled-maintenance", effect: .noSchedule),
-            stage: .working
-        ),
-        Case(testDescription: "NVSentinel", labels: ["dgxc.nvidia.com/nvsentinel-state": "draining"], stage: .working),
-        Case(testDescription: "Draino", condition: "DrainScheduled", stage: .working),
-        Case(testDescription: "CAST AI", labels: ["autoscaling.cast.ai/draining": "rebalancing"], stage: .deleting),
-        Case(
-            testDescription: "CAST AI",
-            taint: Taint(key: "autoscaling.cast.ai/draining", value: "true", effect: .noSchedule),
-            stage: .deleting
-        ),
-        Case(
-            testDescription: "Karpenter",
-            taint: Taint(key: "karpenter.sh/disrupted", effect: .noSchedule),
-            stage: .deleting
-        ),
-        Case(
-            testDescription: "the machine-controller-manager",
-            taint: Taint(key: "deployment.machine.sapcloud.io/prefer-no-schedule", effect: .preferNoSchedule),
-            stage: .maybeDeleting
+        ("NVSentinel", .working, [.label("dgxc.nvidia.com/nvsentinel-state", "draining")]),
+        ("Draino", .working, [.condition("DrainScheduled")]),
+        ("CAST AI", .deleting, [.label("autoscaling.cast.ai/draining", "rebalancing")]),
+        ("CAST AI", .deleting, [.taint("autoscaling.cast.ai/draining", "true")]),
+        (
+            "the machine-controller-manager", .maybeDeleting,
+            [.taint("deployment.machine.sapcloud.io/prefer-no-schedule", "", .preferNoSchedule)]
         ),
     ]
 
-    /// Nodes that nobody works on, or not yet.
-    static let idlers: [Case] = [
-        Case(testDescription: "a node that waits", annotations: ["update.node.deckhouse.io/waiting-for-approval": ""]),
-        Case(
-            testDescription: "a driver to be done",
-            labels: ["nvidia.com/ofed-driver-upgrade-state": "upgrade-required"]
-        ),
-        Case(testDescription: "a node in service", labels: ["cloud.sap/maintenance-state": "operational"]),
-        Case(testDescription: "a node of CAST AI", labels: ["provisioner.cast.ai/managed-by": "cast.ai"]),
+    @Test(arguments: workers)
+    func `what others write on a node tells who is at work`(name: String, stage: ForeignWork.Stage, signs: [Sign]) {
+        #expect(work(signs)?.worker == name)
+        #expect(work(signs)?.stage == stage)
+    }
+
+    static let idlers: [[Sign]] = [
+        [openShift("state", "Done"), openShift("desiredConfig", "a"), openShift("currentConfig", "a")],
+        [.annotation("weave.works/kured-most-recent-reboot-needed", "2026-12-01T00:00:00Z")],
+        [.label("nvidia.com/gpu-driver-upgrade-state", "upgrade-done")], [.taint("gpu")],
+        [.annotation("update.node.deckhouse.io/waiting-for-approval")],
+        [.label("nvidia.com/ofed-driver-upgrade-state", "upgrade-required")],
+        [.label("cloud.sap/maintenance-state", "operational")], [.label("provisioner.cast.ai/managed-by", "cast.ai")],
     ]
+
+    @Test(arguments: idlers)
+    func `work that is done or has not begun is none`(signs: [Sign]) { #expect(work(signs) == nil) }
 
     @Test func `locks of workloads and pods that upgrade a node tell it too`() {
         var kured = Workload(id: WorkloadID(kind: "DaemonSet", namespace: "kube-system", name: "kured"))

@@ -18,12 +18,9 @@ struct LiveClusterTests {
         case 4: return .budgetGone(BudgetID(namespace: namespace, name: app))
         case 5...7:
             let labels = number(4) == 0 ? [:] : ["app": app]
+            let id = BudgetID(namespace: namespace, name: app)
             return .budget(
-                DisruptionBudget(
-                    id: BudgetID(namespace: namespace, name: app),
-                    selector: LabelSelector(matchLabels: labels),
-                    rule: rules[number(2)]
-                )
+                DisruptionBudget(id: id, selector: LabelSelector(matchLabels: labels), rule: rules[number(2)])
             )
         case 8, 9:
             let id = WorkloadID(kind: "Deployment", namespace: namespace, name: app)

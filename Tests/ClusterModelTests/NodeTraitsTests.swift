@@ -49,18 +49,16 @@ import Testing
     }
 
     @Test func `a node keeps its own zone, gets every other label, and has each taint once`() {
-        let old = Node(
-            name: "old",
-            labels: ["topology.kubernetes.io/zone": "a", "pool": "gpu"],
-            taints: [Taint(key: "dedicated", value: "gpu", effect: .noSchedule)],
-            allocatable: .zero
-        )
-        let new = Node(
-            name: "new",
-            labels: ["topology.kubernetes.io/zone": "b", "pool": "spare"],
-            taints: [Taint(key: "dedicated", value: "none", effect: .noSchedule)],
-            allocatable: .zero
-        )
+        func node(zone: String, pool: String) -> Node {
+            let taint = Taint(key: "dedicated", value: pool, effect: .noSchedule)
+            return Node(
+                name: "in-\(zone)",
+                labels: ["topology.kubernetes.io/zone": zone, "pool": pool],
+                taints: [taint],
+                allocatable: .zero
+            )
+        }
+        let (old, new) = (node(zone: "a", pool: "gpu"), node(zone: "b", pool: "spare"))
         let heir = new.gaining(old.traits)
         #expect(heir.labels == ["topology.kubernetes.io/zone": "b", "pool": "gpu"])
         #expect(heir.taints == old.taints)
