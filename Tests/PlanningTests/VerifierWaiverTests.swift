@@ -31,6 +31,26 @@ struct VerifierWaiverTests {
         }
     }
 
+    /// The scheduler gives the only place to whichever of two such pods is evicted first.
+    @Test(arguments: [false, true])
+    func `a pod may wait as the last of its budget, unless a shared volume ties it`(isShared: Bool) {
+        var scenario = waived(.pinnedPod, "shop/web-1")
+        scenario.volumes = ["one", "two"].map { name in
+            Volume(
+                claim: ClaimID(namespace: "shop", name: name),
+                binding: .bound(volume: name),
+                attachesToOneNode: true
+            )
+        }
+        scenario.add("web-1", on: "w-1") { ($0.claims, $0.nodeSelector) = (["one"], [hostKey: "w-1"]) }
+        scenario.add("web-2", on: "w-1") { $0.claims = ["two"] }
+        if isShared { scenario.add("backup-1", on: "w-4") { $0.claims = ["one"] } }
+        scenario.builder.addBudget("web", app: "web", .maxUnavailable(.count(1)))
+        scenario.drain(["w-1"], ["web-1": "w-1", "web-2": "w-3"], rounds: 2)
+        let beside = BrokenClaim.move(shop("web-1"), .waitsBeside(shop("web-2")), wave: 1)
+        #expect(scenario.claims == (isShared ? [beside] : []))
+    }
+
     @Test(arguments: cases) func `a waiver lets pass what it names until it expires, and nothing else`(example: Case) {
         #expect(example.claims(nil, "").contains(example.without))
         for rule in example.rules {
