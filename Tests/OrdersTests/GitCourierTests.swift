@@ -9,21 +9,22 @@ import Testing
 /// A repository of somebody else, and a Git that may be killed.
 struct GitCourierTests {
     private static func with(_ script: String, _ body: (String, GitCourier) async throws -> Void) async throws {
-        let folder = NSTemporaryDirectory() + "evenkeel-\(UUID().uuidString)"
-        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(atPath: folder) }
         let begin =
             "git init --quiet -b orders box && cd box && git config user.name kim && git config user.email kim@x\n"
-        let made = try await Subprocess.run(
-            .path("/bin/sh"),
-            arguments: ["-ec", begin + script + "\ngit add . && git commit --quiet -m orders"],
-            workingDirectory: FilePath(folder),
-            output: .discarded,
-            error: .string(limit: 1 << 16)
-        )
-        try #require(made.terminationStatus.isSuccess, "\(made.standardError)")
-        let courier = GitCourier(url: "\(folder)/box", branch: "orders", reports: nil, folder: "\(folder)/own")
-        try await body(folder, courier)
+        try await inFolder { folder in
+            let made = try await Subprocess.run(
+                .path("/bin/sh"),
+                arguments: ["-ec", begin + script + "\ngit add . && git commit --quiet -m orders"],
+                workingDirectory: FilePath(folder),
+                output: .discarded,
+                error: .string(limit: 1 << 16)
+            )
+            try #require(made.terminationStatus.isSuccess, "\(made.standardError)")
+            try await body(
+                folder,
+                GitCourier(url: "\(folder)/box", branch: "orders", reports: nil, folder: "\(folder)/own")
+            )
+        }
     }
 
     @Test func `a repository that is too big is not fetched to its end, and leaves nothing behind`() async throws {
@@ -39,14 +40,8 @@ struct GitCourierTests {
     }
 
     @Test func `locks of a Git that was killed hold nobody up`() async throws {
-        try await Self.with("echo order > 1.order") { folder, courier in
-            try FileManager.default.createDirectory(
-                atPath: "\(folder)/own/refs/heads",
-                withIntermediateDirectories: true
-            )
-            for name in ["config.lock", "refs/heads/orders.lock"] {
-                try Data().write(to: URL(fileURLWithPath: "\(folder)/own/\(name)"))
-            }
+        let locks = "mkdir -p ../own/refs/heads; touch ../own/config.lock ../own/refs/heads/orders.lock"
+        try await Self.with("echo order > 1.order; \(locks)") { _, courier async throws in
             #expect(try await courier.orders().map(\.name) == ["1.order"])
         }
     }
@@ -66,26 +61,27 @@ struct GitCourierTests {
         """
 
     @Test func `a password in the URL reaches the server, and stands in no process's arguments`() async throws {
-        let folder = NSTemporaryDirectory() + "evenkeel-\(UUID().uuidString)"
-        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(atPath: folder) }
-        try Data(Self.server.utf8).write(to: URL(fileURLWithPath: "\(folder)/server"))
-        let port = FreePort.take()
-        _ = try await Subprocess.run(
-            .name("socat"),
-            arguments: ["-d", "-d", "TCP-LISTEN:\(port),bind=127.0.0.1,fork,reuseaddr", "EXEC:sh \(folder)/server"],
-            environment: .inherit.updating(["SEEN": "\(folder)/seen"]),
-            input: .none,
-            output: .discarded,
-            error: .sequence
-        ) { socat in
-            for try await line in socat.standardError.strings() where line.contains("listening on") { break }
-            let url = "http://kim:s3%20cret@127.0.0.1:\(port)/box.git"
-            let courier = GitCourier(url: url, branch: "orders", reports: nil, folder: "\(folder)/own")
-            #expect(try await courier.orders().isEmpty)
-            try socat.send(signal: .terminate)
+        try await inFolder { folder in
+            try Data(Self.server.utf8).write(to: URL(fileURLWithPath: "\(folder)/server"))
+            let port = FreePort.take()
+            _ = try await Subprocess.run(
+                .name("socat"),
+                arguments: [
+                    "-d", "-d", "TCP-LISTEN:\(port),bind=127.0.0.1,fork,reuseaddr", "EXEC:sh \(folder)/server",
+                ],
+                environment: .inherit.updating(["SEEN": "\(folder)/seen"]),
+                input: .none,
+                output: .discarded,
+                error: .sequence
+            ) { socat in
+                for try await line in socat.standardError.strings() where line.contains("listening on") { break }
+                let url = "http://kim:s3%20cret@127.0.0.1:\(port)/box.git"
+                let courier = GitCourier(url: url, branch: "orders", reports: nil, folder: "\(folder)/own")
+                #expect(try await courier.orders().isEmpty)
+                try socat.send(signal: .terminate)
+            }
+            let seen = try String(contentsOfFile: "\(folder)/seen", encoding: .utf8)
+            #expect(seen.contains("ls-remote") && !seen.contains("cret@"), "\(seen)")
         }
-        let seen = try String(contentsOfFile: "\(folder)/seen", encoding: .utf8)
-        #expect(seen.contains("ls-remote") && !seen.contains("cret@"), "\(seen)")
     }
 }

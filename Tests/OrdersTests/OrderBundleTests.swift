@@ -5,13 +5,6 @@ import Testing
 
 /// What comes on a stick is not believed.
 struct OrderBundleTests {
-    private static func inFolder(_ body: (String) throws -> Void) throws {
-        let folder = NSTemporaryDirectory() + "evenkeel-\(UUID().uuidString)"
-        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(atPath: folder) }
-        try body(folder)
-    }
-
     /// A bundle with two files, one of which is empty.
     private static func bundle(in folder: String) throws -> (OrderBundle, [OrderedFile]) {
         let files = try [("a", "packages"), ("b", "")].map { name, text in
@@ -23,8 +16,8 @@ struct OrderBundleTests {
         return (bundle, files)
     }
 
-    @Test func `what was put into a bundle comes out of it`() throws {
-        try Self.inFolder { folder in
+    @Test func `what was put into a bundle comes out of it`() async throws {
+        try await inFolder { folder in
             let (bundle, files) = try Self.bundle(in: folder)
             #expect(try bundle.orderText() == Data("order".utf8))
             try bundle.unpack(files.map { ($0, "\(folder)/out/\($0.path)") })
@@ -32,8 +25,8 @@ struct OrderBundleTests {
         }
     }
 
-    @Test func `a bundle that is cut or changed anywhere lays down no wrong file`() throws {
-        try Self.inFolder { folder in
+    @Test func `a bundle that is cut or changed anywhere lays down no wrong file`() async throws {
+        try await inFolder { folder in
             let (bundle, files) = try Self.bundle(in: folder)
             let whole = try Data(contentsOf: URL(fileURLWithPath: bundle.path))
             for place in stride(from: 0, to: whole.count, by: 7) {

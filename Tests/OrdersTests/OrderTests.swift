@@ -6,16 +6,10 @@ import Testing
 
 struct OrderTests {
     private static let now = Instant(milliseconds: 1_797_700_000_000)
+    private static let end = now + .seconds(60)
 
     private static func order(serial: Int = 5, cluster: String = "c1", notBefore: Instant? = nil) -> Order {
-        Order(
-            serial: serial,
-            action: .run,
-            cluster: cluster,
-            notBefore: notBefore,
-            notAfter: now + .seconds(60),
-            plan: "{}"
-        )
+        Order(serial: serial, action: .run, cluster: cluster, notBefore: notBefore, notAfter: end, plan: "{}")
     }
 
     private static func site(_ now: Instant = now, last: Int = 4, latest: Instant = now) -> Order.Circumstances {
@@ -28,7 +22,7 @@ struct OrderTests {
             (Self.order(serial: 4), Self.site(), "was used already"),
             (Self.order(serial: 3), Self.site(), "was used already"),
             (Self.order(cluster: "c2"), Self.site(), "is for another cluster"),
-            (Self.order(), Self.site(Self.now + .seconds(60)), "has expired"),
+            (Self.order(), Self.site(Self.end), "has expired"),
             (Self.order(notBefore: Self.now + .seconds(9)), Self.site(), "is not valid before"),
             (Self.order(), Self.site(latest: Self.now + .seconds(3600)), "set it right"),
         ]

@@ -11,10 +11,11 @@ struct SiteEntryTests {
     private static let now = Instant(milliseconds: 1_797_700_000_000)
 
     private static func report(_ site: String, _ number: Int, ago seconds: Int = 0, serial: Int = 7) -> SiteReport {
-        SiteReport(
+        let at = now + .seconds(-seconds)
+        return SiteReport(
             site: site,
             number: number,
-            at: now + .seconds(-seconds),
+            at: at,
             release: "1.2.3",
             clusterName: "c",
             identity: "i",
