@@ -61,8 +61,7 @@ struct AccessTests {
     // MARK: sudo
 
     private func password(_ text: String, mode: Int, in scratch: Scratch) throws -> String? {
-        let file = try scratch.write(text, to: "password")
-        try FileManager.default.setAttributes([.posixPermissions: mode], ofItemAtPath: file)
+        let file = try scratch.write(text, to: "password", mode: mode)
         return try SudoOptions.parse(["--sudo-password-file", file]).password(orFrom: nil)
     }
 
@@ -71,11 +70,8 @@ struct AccessTests {
             let given = try password(" hunter 2 \nmore\n", mode: 0o600, in: scratch)
             #expect(given == " hunter 2 ")
             let options = try SudoOptions.parse([])
-            let (none, settled) = (
-                try options.password(orFrom: nil), try options.password(orFrom: scratch.path("password"))
-            )
-            #expect(none == nil)
-            #expect(settled == " hunter 2 ")
+            #expect(try options.password(orFrom: nil) == nil)
+            #expect(try options.password(orFrom: scratch.path("password")) == " hunter 2 ")
         }
     }
 
@@ -113,24 +109,15 @@ struct AccessTests {
         try await Scratch.with { scratch in
             let host = try host("", home: scratch.folder)
             var ring = KeyRing(SSHSettings(), agentSocket: nil, ask: nil)
-            let error = await #expect(throws: Objection.self) {
-                try await ring.credentials(host, identity: nil)
-            }
+            let error = await #expect(throws: Objection.self) { try await ring.credentials(host, identity: nil) }
             #expect(error?.description.contains("there is no key to log in with") == true)
             #expect(error?.description.contains("--identity") == true)
         }
     }
 
-    private func key(_ name: String, passphrase: String = "", _ tool: Tool) async throws {
-        let made = try await tool.succeeds("ssh-keygen", ["-q", "-t", "ed25519", "-N", passphrase, "-f", name])
-        try #require(made)
-    }
-
     @Test func `key files that are not there are passed over, and certificates beside the others count`() async throws {
         try await Scratch.with { scratch in
-            try await key("second", Tool(folder: scratch.folder))
-            let second = try scratch.text("second.pub")
-            try scratch.write(second, to: "second-cert.pub")
+            try await scratch.shell("ssh-keygen -q -t ed25519 -N '' -f second && cp second.pub second-cert.pub")
             let folder = scratch.folder
             let host = try host("IdentityFile \(folder)/first\nIdentityFile \(folder)/second", home: folder)
             var ring = KeyRing(SSHSettings(), agentSocket: nil, ask: nil)
@@ -145,7 +132,7 @@ struct AccessTests {
 
     @Test func `the passphrase of a key is asked for once, however many nodes use it`() async throws {
         try await Scratch.with { scratch in
-            try await key("key", passphrase: "open sesame", Tool(folder: scratch.folder))
+            try await scratch.shell("ssh-keygen -q -t ed25519 -N 'open sesame' -f key")
             var asked: [String] = []
             var ring = KeyRing(SSHSettings(), agentSocket: nil) { what in
                 asked.append(what)

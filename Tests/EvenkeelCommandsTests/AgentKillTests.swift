@@ -4,7 +4,7 @@ import Testing
 
 /// `kill -9` of the real agent before each of its effects, and what the next one makes of it.
 extension Processes {
-    @Suite(.serialized) struct AgentKillTests {
+    struct AgentKillTests {
         /// Beyond the last effect of a look; the test says so where there are more.
         private static let last = 120
 
@@ -12,48 +12,38 @@ extension Processes {
         ///
         /// - Returns: whether it came to its end before.
         private static func look(_ site: Site, killedBefore effect: Int) async throws -> Bool {
-            var tool = site.tool
-            tool.variables = try await KillSwitch(site.scratch).variables(before: effect)
-            let result = try await tool.run(["agent", "--once", "--state-dir", "state"])
+            let variables = try await KillSwitch(site.scratch).variables(before: effect)
+            let result = try await Tool(folder: site.scratch.folder, variables: variables).run(Site.look.words)
             #expect([.exited(0), .signaled(9)].contains(result.status), "\(effect): \(result.errors)")
             return result.status == .exited(0)
         }
 
         private static func reports(_ site: Site) throws -> String {
-            let folder = site.scratch.path(Site.reports)
-            let names = try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasSuffix(".json") }
+            let names = try site.scratch.names(in: Site.reports).filter { $0.hasSuffix(".json") }
             return try names.sorted().map { try site.scratch.text("\(Site.reports)/\($0)") }.joined()
         }
 
         @Test(arguments: Thoroughness.cases(4, among: Array(stride(from: 3, through: last, by: 3))))
         func `an agent that is killed at any point loses no order, and follows none twice`(effect: Int) async throws {
-            try await Site.with { site in
-                try await site.takeOrders()
+            try await Site.takingOrders { site in
                 try await site.plan()
-                try await site.order("orders/0.order", ["plan.json", "--reports", Site.reports], signers: ["mallory"])
-                try await site.order("orders/1.order", ["plan.json", "--reports", Site.reports])
+                try await site.order("orders/0.order", signers: ["mallory"])
+                try await site.order("orders/1.order")
                 let isOver = try await Self.look(site, killedBefore: effect)
                 if effect == Self.last { #expect(isOver, "a look has more effects by now") }
-                try await site.look()
-                await site.expectDoneOnce()
+                try await site.finish(Site.look)
                 let reports = try Self.reports(site)
                 #expect(reports.contains("0 of 2 people"), "\(effect)")
                 #expect(reports.contains(#""serial" : 1"#) && reports.contains(#""state" : "finished""#), "\(effect)")
-                let left = try FileManager.default.contentsOfDirectory(atPath: site.scratch.path("state/agent/outbox"))
-                #expect(left.isEmpty, "\(left)")
+                #expect(try site.scratch.names(in: "state/agent/outbox") == [])
             }
         }
 
         @Test(arguments: Thoroughness.cases(3, among: Array(stride(from: 3, through: 60, by: 3))))
-        func `an agent that is killed at any point of its renewal is there afterwards, and renewed`(
-            effect: Int
-        ) async throws {
-            try await Site.with { site in
-                try await site.takeOrders()
-                let program = "#!/bin/sh\nexec '\(try Tool.path)' \"$@\"\n"
-                try site.scratch.write(program, to: "next")
-                try await site.order("1.order", ["--action", "renew", "--program", "next", "--reports", Site.reports])
-                try await site.bundle("1.order", to: "orders/1.bundle")
+        func `an agent that is killed at any point of its renewal is renewed afterwards`(effect: Int) async throws {
+            try await Site.takingOrders { site in
+                try site.writeProgram()
+                try await site.orderRenewal()
                 _ = try await Self.look(site, killedBefore: effect)
                 try await site.look()
                 #expect(try site.scratch.text("state/agent/programs/current.json").contains("sha256"), "\(effect)")

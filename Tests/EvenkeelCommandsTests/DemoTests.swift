@@ -4,19 +4,12 @@ import Testing
 
 /// The first thing that people try.
 struct DemoTests {
-    @Test(.thorough)
-    func `the demo upgrades its cluster, keeps its promise, and leaves only the record that was asked for`()
-        async throws
-    {
+    @Test(.thorough) func `the demo keeps its promise, and leaves only the record that was asked for`() async throws {
         try await Scratch.with { scratch in
-            let tool = Tool(folder: scratch.folder)
-            let demo = try await tool.run(["demo", "--keep", "record"])
-            #expect(demo.status == .exited(0), "\(demo.errors)")
-            #expect(demo.errors.contains("see the run in a browser: http://127.0.0.1:"))
-            #expect(demo.errors.contains("The record is kept: evenkeel report --state-dir "))
-            let page = try await tool.run(["report", "--state-dir", "record", "--output", "html"])
-            #expect(page.status == .exited(0) && page.output.contains("worker-4"))
-            #expect(try FileManager.default.contentsOfDirectory(atPath: scratch.folder) == ["record"])
+            try await scratch.run("demo --keep record")
+                .says("see the run in a browser: http://127.0.0.1:", "The record is kept: evenkeel report --state-dir ")
+            try await scratch.run("report --state-dir record --output html").prints("worker-4")
+            #expect(try scratch.names(in: ".") == ["record"])
         }
     }
 
@@ -25,9 +18,7 @@ struct DemoTests {
             let paused = URL(filePath: #filePath).deletingLastPathComponent()
                 .appending(path: "../Released/aedf5816/paused")
             try FileManager.default.copyItem(atPath: paused.path, toPath: scratch.path("record"))
-            let demo = try await Tool(folder: scratch.folder).run(["demo", "--keep", "record"])
-            #expect(demo.status == .exited(64) && demo.errors.contains("name another folder"), "\(demo.errors)")
-            #expect(!demo.errors.contains("practice cluster"))
+            try await scratch.run("demo --keep record", exits: 64).says("name another folder").omits("practice cluster")
         }
     }
 }

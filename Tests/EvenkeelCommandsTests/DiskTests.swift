@@ -1,11 +1,12 @@
 import Foundation
+import Practice
 import Subprocess
 import TestSupport
 import Testing
 
 extension Processes {
     /// Real disks that fill up or fail, under the real program.
-    @Suite(.serialized) struct DiskTests {
+    struct DiskTests {
         /// Mounting takes more than being root: a container may lack `CAP_SYS_ADMIN`, bit 21 of the effective ones.
         static let canMount: Bool = {
             let status = (try? String(contentsOfFile: "/proc/self/status", encoding: .utf8)) ?? ""
@@ -23,9 +24,7 @@ extension Processes {
 
         @Test(.enabled(if: canMount), arguments: Thoroughness.cases(1, among: Trouble.allCases))
         func `The disk is full or read-only`(trouble: Trouble) async throws {
-            try await Site.with { site in
-                await site.cordon(Site.bystander)
-                try await site.plan()
+            try await Site.planned(isBystanderCordoned: true) { site in
                 try await Disk.with(site.scratch, at: "state") { disk in
                     var shown: [String] = []
                     var isBroken = false
@@ -41,55 +40,35 @@ extension Processes {
                     // The reserve beside the journal takes what is still to be said: the run ends or halts, as others do.
                     case .full: #expect([.exited(0), .exited(4)].contains(failed.status), "\(failed.errors)")
                     case .readOnly:
-                        #expect(failed.status == .exited(1), "\(failed.errors)")
-                        #expect(last.contains("journal.sqlite"), "\(last)")
-                        #expect(last.contains("check the disk's room"), "\(last)")
+                        failed.ends(.exited(1))
+                        #expect(last.contains("journal.sqlite") && last.contains("check the disk's room"), "\(last)")
                     }
                     for node in await site.cordoned() where node != Site.bystander {
                         #expect(last.contains(node), "\(node) is cordoned, and nobody says so: \(last)")
                     }
                     try await disk.recover()
                     // What was said to have happened is there, to the last line.
-                    let story = try await site.tool.run(["history", "show", try await site.lastRun()])
-                    for line in shown {
-                        let event = line.split(separator: " ").suffix(2).joined(separator: " ")
-                        #expect(story.output.contains(event), "\(line): \(story.output)")
-                    }
-                    if failed.status != .exited(0) {
-                        let again = try await site.tool.run(["resume"])
-                        #expect(again.status == .exited(0), "\(again.errors)")
-                    }
+                    let run = try #require(try await site.status().at("run").string)
+                    let story = try await site.run("history show \(run)")
+                    for line in shown { story.prints(line.split(separator: " ").suffix(2).joined(separator: " ")) }
+                    if failed.status != .exited(0) { try await site.run("resume") }
                     await site.expectDoneOnce()
                 }
             }
         }
 
-        @Test(.enabled(if: canMount)) func `a state folder that cannot be written is refused before anything is done`()
-            async throws
-        {
-            try await Site.with { site in
-                try await site.plan()
+        @Test(.enabled(if: canMount))
+        func `a state folder that cannot be written is refused before anything is done`() async throws {
+            try await Site.planned { site in
                 try await Disk.with(site.scratch, at: "state") { disk in
                     try await disk.suffer(.readOnly)
-                    let refused = try await site.tool.run(["run", "plan.json", "--quiet"])
-                    #expect(refused.status == .exited(1))
-                    #expect(refused.errorLines.count == 1 && refused.errors.contains("/state"), "\(refused.errors)")
-                    #expect(await site.cordoned().isEmpty && site.serviced.isEmpty)
+                    try await site.run("run plan.json --quiet", exits: 1).complains("/state")
+                    await site.expectServiced([])
                     try await disk.recover()
-                    let again = try await site.tool.run(["run", "plan.json"])
-                    #expect(again.status == .exited(0), "\(again.errors)")
-                    await site.expectDoneOnce()
+                    try await site.finish("run plan.json")
                 }
             }
         }
-    }
-}
-
-extension Site {
-    /// The identifier of the run that was begun last.
-    func lastRun() async throws -> String {
-        let status = try await tool.run(["status", "--output", "json"])
-        return try JSONDecoder().decode(Processes.SteerRunTests.Status.self, from: Data(status.output.utf8)).run
     }
 }
 
@@ -99,8 +78,7 @@ private struct Disk {
     private let folder: String
 
     static func with(_ scratch: Scratch, at name: String, _ body: (Disk) async throws -> Void) async throws {
-        let disk = Disk(scratch: scratch, folder: scratch.path(name))
-        try FileManager.default.createDirectory(atPath: disk.folder, withIntermediateDirectories: true)
+        let disk = Disk(scratch: scratch, folder: try scratch.makeFolder(name).folder)
         try await disk.shell("truncate -s 12M disk.img && mkfs.ext4 -q -F -m 0 disk.img")
         try await disk.mount()
         do { try await body(disk) } catch {
@@ -134,7 +112,8 @@ private struct Disk {
 
     /// Runs a line of shell in the scratch folder; `$0` is where the disk is mounted.
     private func shell(_ script: String) async throws {
-        let worked = try await Tool(folder: scratch.folder).succeeds("sh", ["-c", script, folder])
-        try #require(worked, "\(script)")
+        let tool = Tool(folder: scratch.folder, variables: ["PATH": "/usr/sbin:/usr/bin"], program: "/bin/sh")
+        let result = try await tool.run(["-c", script, folder])
+        try #require(result.status == .exited(0), result.transcript)
     }
 }

@@ -2,13 +2,16 @@ import ClusterModel
 import Foundation
 import Practice
 import Subprocess
-import SystemPackage
 import Testing
+
+private let kubectlPath = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":")
+    .map { "\($0)/kubectl" }.first { FileManager.default.isExecutableFile(atPath: $0) }
 
 extension Processes {
     /// A node with 100 pods under 20 budgets, drained by `evenkeel drain` and by `kubectl drain`; with `make soak` only,
     /// where kubectl is installed.
-    @Suite(.enabled(if: Peer.isWanted, "set EVENKEEL_SOAK, and install kubectl")) struct DrainComparisonTests {
+    @Suite(.enabled(if: Soak.runs > 0 && kubectlPath != nil, "set EVENKEEL_SOAK, and install kubectl"))
+    struct DrainComparisonTests {
         private static let node = "full"
 
         /// Five pods of each of 20 apps, all on one node, and a budget that lets one of each go at a time.
@@ -46,36 +49,16 @@ extension Processes {
         }
 
         @Test func `it takes no longer than kubectl, and asks the API server less`() async throws {
-            let ours = try await drain { site in
-                let result = try await site.run("drain", Self.node)
-                #expect(result.status == .exited(0), "\(result.errors)")
-            }
+            let ours = try await drain { try await $0.run("drain \(Self.node)") }
             let theirs = try await drain { site in
-                let options = ["--kubeconfig", "kubeconfig", "--ignore-daemonsets", "--delete-emptydir-data"]
-                let result = try await Subprocess.run(
-                    .name("kubectl"),
-                    arguments: Arguments(["drain", Self.node] + options),
-                    environment: .inherit.updating(["HOME": site.scratch.folder]),
-                    workingDirectory: FilePath(site.scratch.folder),
-                    output: .string(limit: 1 << 22),
-                    error: .string(limit: 1 << 22)
-                )
-                #expect(result.terminationStatus.isSuccess, "\(result.standardError)")
+                let home = site.scratch.folder
+                let kubectl = Tool(folder: home, variables: ["HOME": home], program: kubectlPath)
+                let options = "--kubeconfig kubeconfig --ignore-daemonsets --delete-emptydir-data"
+                try await kubectl.run("drain \(Self.node) \(options)".words).ends(.exited(0))
             }
-            print(
-                "evenkeel: \(ours.time), \(ours.requests) requests; kubectl: \(theirs.time), \(theirs.requests) requests"
-            )
+            print("evenkeel: \(ours); kubectl: \(theirs)")
             #expect(ours.time <= theirs.time)
             #expect(ours.requests < theirs.requests)
         }
-    }
-}
-
-private enum Peer {
-    static var isWanted: Bool {
-        let soaks = Int(ProcessInfo.processInfo.environment["EVENKEEL_SOAK"] ?? "") ?? 0
-        let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
-        return soaks > 0
-            && path.split(separator: ":").contains { FileManager.default.isExecutableFile(atPath: "\($0)/kubectl") }
     }
 }

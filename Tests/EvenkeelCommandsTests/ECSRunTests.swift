@@ -21,7 +21,7 @@ extension Processes {
         /// A task starts in less than half a second.
         private static let speed: Int64 = 20
 
-        private func site(_ body: (Tool, Scratch, PracticeECS) async throws -> Void) async throws {
+        private func site(_ body: (Scratch, PracticeECS) async throws -> Void) async throws {
             let begin = Site.now
             let practice = PracticeECS(at: begin, hosts: Self.hosts, services: Self.services)
             let ready = practice.world.withLock { $0.now }
@@ -36,56 +36,38 @@ extension Processes {
                 try await SSHServer.with(scratch, addresses: addresses) { sshd in
                     try await WebServer.serve(service) { web in
                         try write(scratch, sshd: sshd.port, web: web.port)
-                        try await body(Tool(folder: scratch.folder), scratch, practice)
+                        try await body(scratch, practice)
                     }
                 }
             }
         }
 
         private func write(_ scratch: Scratch, sshd: Int, web: Int) throws {
-            try scratch.write(
-                """
-                ecs: {cluster: shop, region: eu-west-1, endpoint: "http://127.0.0.1:\(web)"}
-                ssh: {user: \(NSUserName()), port: \(sshd), identity: client_key, knownHosts: known_hosts, become: none, config: none}
-
-                """,
-                to: "evenkeel.yaml"
-            )
-            try scratch.write(
-                """
-                name: count
-                steps:
-                  - name: count
-                    check: grep -qx "$NODE" "\(scratch.path("serviced"))"
-                    run: sleep 1; echo "$NODE" >> "\(scratch.path("serviced"))"
-
-                """,
-                to: "count.yaml"
-            )
+            let login = "user: \(NSUserName()), port: \(sshd), identity: client_key, knownHosts: known_hosts"
+            try scratch.configure(#"ecs: {cluster: shop, region: eu-west-1, endpoint: "http://127.0.0.1:\#(web)"}"#)
+            try scratch.configure("ssh: {\(login), become: none, config: none}")
+            let file = scratch.path("serviced")
+            let step = #"name: count, check: 'grep -qx "$NODE" \#(file)', run: 'sleep 1; echo "$NODE" >> \#(file)'"#
+            try scratch.write("name: count\nsteps: [{\(step)}]\n", to: "count.yaml")
         }
 
         @Test func `instances are serviced over SSH, by a run that is killed and resumed`() async throws {
-            try await site { tool, scratch, practice in
-                let keys = "export AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret"
-                let plan = try await tool.shell(
-                    "\(keys); \"$0\" plan maintenance --playbook count.yaml --save plan.json"
-                )
-                try #require(plan.status == .exited(0), "\(plan.errors)")
-                let run = try await tool.shell(
-                    """
-                    \(keys); timeout --signal KILL 4 "$0" run plan.json
-                    for pause in 3 5 7; do timeout --signal KILL $pause "$0" resume; done
-                    "$0" resume || test $? = 2
-                    """
-                )
-                #expect(scratch.lines("serviced").sorted() == ["i-1", "i-2", "i-3"], "\(run.errors)")
+            let script = """
+                export AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret
+                "$0" plan maintenance --playbook count.yaml --save plan.json || exit
+                timeout --signal KILL 4 "$0" run plan.json
+                for pause in 3 5 7; do timeout --signal KILL $pause "$0" resume; done
+                "$0" resume || true
+                """
+            try await site { scratch, practice in
+                let run = try await scratch.shell(script)
+                #expect(scratch.lines("serviced").sorted() == ["i-1", "i-2", "i-3"], run.transcript)
                 practice.world.withLock { world in
                     #expect(world.hosts.allSatisfy { $0.status == "ACTIVE" && $0.attributes.count == 1 })
                     #expect(world.tags.isEmpty)
                     #expect(world.services.allSatisfy { $0.isDaemon || $0.fewest == $0.desired })
                 }
-                let report = try await tool.run(["report"])
-                #expect(report.output.contains("3 of 3 nodes done"), "\(report.output)")
+                try await scratch.run("report", exits: nil).prints("3 of 3 nodes done")
             }
         }
     }

@@ -15,53 +15,51 @@ struct FieldCaseTests {
                 try FileManager.default.copyItem(atPath: files.appending(path: file).path, toPath: scratch.path(file))
             }
             for run in situation.runs {
-                let tool = Tool(folder: scratch.folder)
-                let result = try await tool.shell("evenkeel() { \"$0\" \"$@\"; }\n" + run.command)
-                #expect(result.status == .exited(run.exit), "\(run.command): \(result.errors)")
-                try check(result, run.expected)
+                let command = try #require(run.run)
+                let result = try await scratch.tool.shell("evenkeel() { \"$0\" \"$@\"; }\n" + command)
+                #expect(result.status == .exited(run.exit ?? 0), "\(command): \(result.errors)")
+                try check(result, run)
                 guard let notYet = run.notYet else { continue }
-                withKnownIssue("\(name): \(notYet.because)") { try check(result, notYet.expected) }
+                let reason = try #require(notYet.because)
+                withKnownIssue("\(name): \(reason)") { try check(result, notYet) }
             }
         }
     }
 
-    private func check(_ result: Tool.Result, _ expected: FieldCase.Expectations) throws {
+    private func check(_ result: Tool.Result, _ expected: FieldCase.Run) throws {
         let text = result.output + result.errors
-        for words in expected.says { #expect(text.contains(words), "\(text.prefix(4000))") }
-        for words in expected.neverSays { #expect(!text.contains(words)) }
+        for words in expected.says ?? [] { #expect(text.contains(words), "\(text.prefix(4000))") }
+        for words in expected.neverSays ?? [] { #expect(!text.contains(words)) }
         guard expected.concernsPlan else { return }
         let plan = try JSONDecoder().decode(PlanFile.self, from: Data(result.output.utf8)).plan()
         check(plan, expected)
-        for words in expected.findings { #expect(plan.findings.contains { $0.isMeant(by: words) }, "\(words)") }
-        for words in expected.noFindings { #expect(!plan.findings.contains { $0.isMeant(by: words) }, "\(words)") }
+        for words in expected.findings ?? [] { #expect(plan.findings.contains { $0.isMeant(by: words) }, "\(words)") }
+        for words in expected.noFindings ?? [] {
+            #expect(!plan.findings.contains { $0.isMeant(by: words) }, "\(words)")
+        }
         guard let warnings = expected.warnings else { return }
         let told = plan.findings.filter { $0.severity == .warning }
         for words in warnings { #expect(told.contains { $0.isMeant(by: words) }, "\(words)") }
         for finding in told { #expect(warnings.contains { finding.isMeant(by: $0) }, "\(finding.message)") }
     }
 
-    private func check(_ plan: Plan, _ expected: FieldCase.Expectations) {
+    private func check(_ plan: Plan, _ expected: FieldCase.Run) {
         if let planned = expected.planned { #expect(Set(plan.waves.flatMap(\.nodes)) == Set(planned)) }
         if let blocked = expected.blocked { #expect(Set(plan.obstacles.compactMap(\.node)) == Set(blocked)) }
-        for wave in plan.waves { #expect(wave.nodes.count { expected.apart.contains($0) } < 2) }
+        for wave in plan.waves { #expect(wave.nodes.count { expected.apart?.contains($0) == true } < 2) }
         if let last = expected.last { #expect(plan.waves.last?.nodes == [last]) }
-        for move in expected.moves {
-            let words = move.split(separator: " ").map(String.init)
-            #expect(
-                plan.waves.flatMap(\.moves).contains {
-                    "\($0.pod)".hasPrefix(words[0]) && [$0.from, $0.to] == Array(words.dropFirst())
-                },
-                "\(move)"
-            )
+        for move in expected.moves ?? [] {
+            let words = move.words
+            let ways = plan.waves.flatMap(\.moves).filter { "\($0.pod)".hasPrefix(words[0]) }
+            #expect(ways.contains { [$0.from, $0.to] == Array(words.dropFirst()) }, "\(move)")
         }
     }
 }
 
-extension FieldCase.Expectations {
+extension FieldCase.Run {
     /// Whether it says anything that only a plan in JSON shows.
     fileprivate var concernsPlan: Bool {
-        planned != nil || blocked != nil || warnings != nil || last != nil
-            || !(apart + moves + findings + noFindings).isEmpty
+        last != nil || [planned, blocked, warnings, apart, moves, findings, noFindings].contains { $0 != nil }
     }
 }
 

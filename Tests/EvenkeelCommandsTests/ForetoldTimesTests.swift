@@ -1,23 +1,11 @@
 import Foundation
+import Practice
 import Testing
 
 /// What a rehearsal foretells, beside what a hundred real runs take on the practice cluster, in real time.
 @Suite(.enabled(if: Soak.runs > 0, "set EVENKEEL_SOAK"), .timeLimit(.minutes(30))) struct ForetoldTimesTests {
-    private struct Run {
-        var length: Double
-        var foretold: Forecast
-    }
-
-    /// Seconds that half of the rehearsed nights take at most, and nine in ten.
-    private struct Forecast: Decodable {
-        var median: Double
-        var ninetieth: Double
-    }
-
-    private struct Report: Decodable {
-        struct Totals: Decodable { var duration: Double }
-        var totals: Totals
-    }
+    /// Seconds that a run took, and those that half of the rehearsed nights take at most, and nine in ten.
+    private typealias Run = (length: Double, median: Double, ninetieth: Double)
 
     /// Clusters side by side, with their runs one after another.
     private static let sites = 20
@@ -34,9 +22,7 @@ import Testing
             return try await group.reduce(into: []) { $0 += $1 }
         }
         func share(_ isInTime: (Run) -> Bool) -> Double { Double(runs.count(where: isInTime)) / Double(runs.count) }
-        let (half, nearlyAll) = (
-            share { $0.length <= $0.foretold.median }, share { $0.length <= $0.foretold.ninetieth }
-        )
+        let (half, nearlyAll) = (share { $0.length <= $0.median }, share { $0.length <= $0.ninetieth })
         print("\(runs.count) real runs: \(half) within the foretold median, \(nearlyAll) within nine in ten")
         #expect((0.25...0.75).contains(half) && nearlyAll >= 0.8)
     }
@@ -44,11 +30,16 @@ import Testing
     private static func runs() async throws -> [Run] {
         var runs: [Run] = []
         try await Site.with(script: script) { site in
-            let lines = try site.scratch.text("count.yaml").split(separator: "\n").filter { !$0.contains("check:") }
-            try site.scratch.write(lines.joined(separator: "\n") + "\n", to: "count.yaml")
+            try site.scratch.replace(/\ +check:.*\n/, with: "", in: "count.yaml")
             for _ in 1...first { _ = try await length(on: site) }
-            let foretold = try await rehearse(on: site)
-            for _ in 1...Self.runs { runs.append(Run(length: try await length(on: site), foretold: foretold)) }
+            let faults =
+                "slow-node slow-pod failing-step lost-node killed-run bad-update deleted-node silent-server dead-node"
+            let none = faults.words.map { "--fault \($0)=0%" }.joined(separator: " ")
+            let options = "--quick --runs 200 --output json --state-dir state \(none)"
+            let foretold = try await site.run("rehearse plan.json \(options)").json
+            for _ in 1...Self.runs {
+                runs.append((try await length(on: site), foretold.at("median").figure, foretold.at("ninetieth").figure))
+            }
         }
         return runs
     }
@@ -56,19 +47,7 @@ import Testing
     /// Seconds that one run takes.
     private static func length(on site: Site) async throws -> Double {
         try await site.plan()
-        let run = try await site.tool.run(["run", "plan.json", "--quiet", "--output", "json", "--state-dir", "state"])
-        try #require(run.status == .exited(0), "\(run.errors)")
-        return try JSONDecoder().decode(Report.self, from: Data(run.output.utf8)).totals.duration
-    }
-
-    private static func rehearse(on site: Site) async throws -> Forecast {
-        let faults = [
-            "slow-node", "slow-pod", "failing-step", "lost-node", "killed-run", "bad-update", "deleted-node",
-        ]
-        let none = (faults + ["silent-server", "dead-node"]).flatMap { ["--fault", "\($0)=0%"] }
-        let options = ["--quick", "--runs", "200", "--output", "json", "--state-dir", "state"]
-        let result = try await site.tool.run(["rehearse", "plan.json"] + options + none)
-        try #require(result.status == .exited(0), "\(result.errors)")
-        return try JSONDecoder().decode(Forecast.self, from: Data(result.output.utf8))
+        return try await site.run("run plan.json --quiet --output json --state-dir state").json.at("totals.duration")
+            .figure
     }
 }

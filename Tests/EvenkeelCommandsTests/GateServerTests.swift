@@ -15,6 +15,8 @@ import Testing
 extension Processes {
     /// Gates and webhooks against a server that lives.
     struct GateServerTests {
+        private typealias Kind = GateSettings.Kind
+
         private static func vector(_ values: String...) -> String {
             let rows = values.map { #"{"metric":{},"value":[1795413600.1,"\#($0)"]}"# }.joined(separator: ",")
             return #"{"status":"success","data":{"resultType":"vector","result":[\#(rows)]}}"#
@@ -71,12 +73,8 @@ extension Processes {
         func `a Prometheus gate goes by the values of its query`(answer: Answer) async throws {
             try await WebServer.serve { server in
                 server.answer(answer.body)
-                let gate = GateSettings.Kind.prometheus(
-                    query: "sum(rate(http_5xx[5m])) + 0",
-                    server: server.url,
-                    below: answer.below,
-                    above: answer.above
-                )
+                let (query, url) = ("sum(rate(http_5xx[5m])) + 0", server.url)
+                let gate = Kind.prometheus(query: query, server: url, below: answer.below, above: answer.above)
                 let obstacle = try await Self.obstacle(gate)
                 #expect((obstacle == nil) == (answer.clue == nil), "\(obstacle ?? "")")
                 if let clue = answer.clue { #expect(obstacle?.contains(clue) == true, "\(obstacle ?? "")") }
@@ -87,36 +85,34 @@ extension Processes {
             }
         }
 
-        private static let record = RunRecord(
-            id: "run-1",
-            startedAt: Instant(milliseconds: 0),
-            startedBy: "a",
-            cluster: "shop",
-            plan: ""
-        )
+        private static let halted = Event.halted(reason: "no \"room\"")
+
+        /// Tells a hook of these events, and answers the notes that it leaves for people.
+        private func tell(
+            _ hook: HookSettings,
+            _ events: Event...,
+            time: LeapTime = LeapTime(longest: .seconds(15))
+        ) async throws -> [String] {
+            let now = Instant(milliseconds: 1_795_413_600_000)
+            let run = RunRecord(id: "run-1", startedAt: now, startedBy: "a", cluster: "shop", plan: "")
+            let notes = Mutex<[String]>([])
+            let hooks = HookRunner([hook], run: run, time: time) { note in notes.withLock { $0.append(note) } }
+            let value = try await hooks.during {
+                for event in events { hooks.tell(.event(event, at: now)) }
+                return 7
+            }
+            #expect(value == 7, "no hook costs the run its result")
+            return notes.withLock { $0 }
+        }
 
         @Test func `a webhook is told once more until it has understood, in JSON`() async throws {
-            try await WebServer.serve {
-                .text("", status: $0.number == 0 ? 500 : 204)
-            } _: { server in
-                let notes = Mutex<[String]>([])
-                let hook = HookSettings(
-                    moments: [.halted],
-                    target: .webhook("\(server.url)/hook"),
-                    retries: 3
-                )
-                let hooks = HookRunner([hook], run: Self.record, time: LeapTime(longest: .seconds(15))) { note in
-                    notes.withLock { $0.append(note) }
-                }
-                try await hooks.during {
-                    hooks.tell(.event(.halted(reason: "no \"room\""), at: Instant(milliseconds: 1_795_413_600_000)))
-                    // Nobody asked to be told of this.
-                    hooks.tell(.event(.finished, at: Instant(milliseconds: 1_795_413_600_000)))
-                }
-                #expect(notes.withLock { $0 }.isEmpty)
-                let requests = server.asked
-                #expect(requests.count == 2, "\(requests)")
-                for request in requests {
+            let script: WebServer.Script = { .text("", status: $0.number == 0 ? 500 : 204) }
+            try await WebServer.serve(script) { server async throws in
+                let hook = HookSettings(moments: [.halted], target: .webhook("\(server.url)/hook"), retries: 3)
+                // Nobody asked to be told of the second.
+                #expect(try await tell(hook, Self.halted, .finished) == [])
+                #expect(server.asked.count == 2)
+                for request in server.asked {
                     #expect(request.method == "POST" && request.path == "/hook")
                     #expect(request.headers["content-type"] == ["application/json"])
                     #expect(request.body.contains(#""event" : "halted""#), "\(request)")
@@ -127,24 +123,17 @@ extension Processes {
         }
 
         @Test func `a webhook gets the receiver's own shape, and gets it again`() async throws {
-            try await WebServer.serve {
-                .text("", status: $0.number == 0 ? 503 : 200)
-            } _: { server in
+            let script: WebServer.Script = { .text("", status: $0.number == 0 ? 503 : 200) }
+            try await WebServer.serve(script) { server async throws in
                 let hook = HookSettings(
                     moments: [.nodeFailed],
                     target: .webhook("\(server.url)/chat"),
                     body: .object(["text": .text("{{cluster}}/{{node}}: {{reason}}"), "icon": .null])
                 )
-                let hooks = HookRunner([hook], run: Self.record, time: LeapTime(longest: .seconds(15))) {
-                    Issue.record("\($0)")
-                }
-                try await hooks.during {
-                    let failed = Event.nodeFailed(node: "n1", phase: .servicing, reason: "no \"room\"\n{{node}}")
-                    hooks.tell(.event(failed, at: Instant(milliseconds: 1_795_413_600_000)))
-                }
-                let requests = server.asked
-                #expect(requests.count == 2)
-                for request in requests {
+                let failed = Event.nodeFailed(node: "n1", phase: .servicing, reason: "no \"room\"\n{{node}}")
+                #expect(try await tell(hook, failed) == [])
+                #expect(server.asked.count == 2)
+                for request in server.asked {
                     #expect(request.body.contains(#""text" : "shop/n1: no \"room\"\n{{node}}""#), "\(request)")
                     #expect(request.body.contains(#""icon" : null"#))
                 }
@@ -152,36 +141,19 @@ extension Processes {
         }
 
         @Test func `what a hook was not told by the end is named`() async throws {
-            let notes = Mutex<[String]>([])
             let hook = HookSettings(moments: [.nodeFailed, .halted], target: .command("sleep 60"))
-            let hooks = HookRunner([hook], run: Self.record, time: LeapTime()) { note in
-                notes.withLock { $0.append(note) }
-            }
-            try await hooks.during {
-                let now = Instant(milliseconds: 1_795_413_600_000)
-                hooks.tell(.event(.nodeFailed(node: "n1", phase: .servicing, reason: "exit 3"), at: now))
-                hooks.tell(.event(.halted(reason: "n1: exit 3"), at: now))
-            }
-            #expect(notes.withLock { $0 } == ["evenkeel: a hook was not told in time of nodeFailed (n1), halted"])
+            let failed = Event.nodeFailed(node: "n1", phase: .servicing, reason: "exit 3")
+            let notes = try await tell(hook, failed, Self.halted, time: LeapTime())
+            #expect(notes == ["evenkeel: a hook was not told in time of nodeFailed (n1), halted"])
         }
 
         @Test func `a webhook that never understands costs the run nothing but a note`() async throws {
             try await WebServer.serve { server in
                 server.answer(status: 500)
-                let notes = Mutex<[String]>([])
-                let url = "\(server.url)/hook"
-                let hook = HookSettings(moments: [.finished], target: .webhook(url), retries: 2)
-                let hooks = HookRunner([hook], run: Self.record, time: LeapTime(longest: .seconds(15))) { note in
-                    notes.withLock { $0.append(note) }
-                }
-                let value = try await hooks.during {
-                    hooks.tell(.event(.finished, at: Instant(milliseconds: 1_795_413_600_000)))
-                    return 7
-                }
-                #expect(value == 7)
-                #expect(server.asked.count == 3)
-                let note = notes.withLock { $0 }.first ?? ""
+                let hook = HookSettings(moments: [.finished], target: .webhook("\(server.url)/hook"), retries: 2)
+                let note = try await tell(hook, .finished).first ?? ""
                 #expect(note.contains("could not be told of finished") && note.contains("answers 500"), "\(note)")
+                #expect(server.asked.count == 3)
             }
         }
     }

@@ -39,62 +39,48 @@ struct InputTests {
         try RunInputOptions.parse(arguments).given(at: .default)
     }
 
-    private func secretFile(_ text: String, in scratch: Scratch, mode: Int = 0o600) throws -> String {
-        let file = try scratch.write(text, to: "secrets")
-        try FileManager.default.setAttributes([.posixPermissions: mode], ofItemAtPath: file)
-        return file
+    /// What the playbook gets from a file with this text.
+    private func work(file text: String, mode: Int = 0o600, _ more: String = "") async throws -> PlannedWork {
+        try await Scratch.with { scratch in
+            let words = "--input-file \(try scratch.write(text, to: "secrets", mode: mode)) \(more)".words
+            return try PlannedWork(plan(), RunInputOptions.parse(words).given(at: .default), ask: nil)
+        }
     }
 
     @Test func `a file gives secrets, and the last word on the others`() async throws {
-        try await Scratch.with { scratch in
-            let file = try secretFile("# for the registry\n\nTOKEN=a=b # c\nMIRROR=http://file\n", in: scratch)
-            let work = try PlannedWork(plan(), options("--input-file", file, "--input", "MIRROR=http://line"), ask: nil)
-            #expect(work.inputs == ["TOKEN": "a=b # c", "MIRROR": "http://file"])
-            #expect(work.secrets == ["a=b # c"])
-        }
+        let text = "# for the registry\n\nTOKEN=a=b # c\nMIRROR=http://file\n"
+        let work = try await work(file: text, "--input MIRROR=http://line")
+        #expect(work.inputs == ["TOKEN": "a=b # c", "MIRROR": "http://file"])
+        #expect(work.secrets == ["a=b # c"])
     }
 
     @Test func `quotes around a whole value are no part of it`() async throws {
-        try await Scratch.with { scratch in
-            let file = try secretFile("TOKEN=\"a'b\"\nMIRROR='http://\"x\"'\n", in: scratch)
-            let work = try PlannedWork(plan(), options("--input-file", file), ask: nil)
-            #expect(work.inputs == ["TOKEN": "a'b", "MIRROR": "http://\"x\""])
-        }
+        let work = try await work(file: "TOKEN=\"a'b\"\nMIRROR='http://\"x\"'\n")
+        #expect(work.inputs == ["TOKEN": "a'b", "MIRROR": "http://\"x\""])
     }
 
     @Test func `the site's own file gives the secrets that nobody else gives, and no more`() async throws {
         try await Scratch.with { scratch in
-            let file = try secretFile("TOKEN=kept\nMIRROR=http://kept\nOTHER=of another playbook\n", in: scratch)
-            let site = SiteSettings(secrets: file)
+            let text = "TOKEN=kept\nMIRROR=http://kept\nOTHER=of another playbook\n"
+            let site = SiteSettings(secrets: try scratch.write(text, to: "secrets", mode: 0o600))
             let work = try PlannedWork(plan(), RunInputOptions.parse([]).given(at: site), ask: nil)
             #expect(work.inputs == ["TOKEN": "kept", "MIRROR": "http://own"])
-            let own = try scratch.write("TOKEN=given\n", to: "given")
-            try FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: own)
+            let own = try scratch.write("TOKEN=given\n", to: "given", mode: 0o600)
             let given = try RunInputOptions.parse(["--input-file", own]).given(at: site)
             #expect(try PlannedWork(plan(), given, ask: nil).inputs["TOKEN"] == "given")
         }
     }
 
     @Test(arguments: [0o640, 0o604, 0o644, 0o660])
-    func `a file that others can read is refused`(mode: Int) async throws {
-        try await Scratch.with { scratch in
-            let file = try secretFile("TOKEN=x\n", in: scratch, mode: mode)
-            let error = #expect(throws: Objection.self) {
-                try PlannedWork(plan(), options("--input-file", file), ask: nil)
-            }
-            #expect(error?.description.contains("chmod 600") == true)
-        }
+    func `a file that others can read is refused`(mode: Int) async {
+        let error = await #expect(throws: Objection.self) { try await work(file: "TOKEN=x\n", mode: mode) }
+        #expect(error?.description.contains("chmod 600") == true)
     }
 
-    @Test func `a line that is no pair is told by its number, not by what may be a secret`() async throws {
-        try await Scratch.with { scratch in
-            let file = try secretFile("MIRROR=a\n\nhunter2\n", in: scratch)
-            let error = #expect(throws: Objection.self) {
-                try PlannedWork(plan(), options("--input-file", file), ask: nil)
-            }
-            #expect(error?.description.contains("secrets:3") == true)
-            #expect(error?.description.contains("hunter2") == false)
-        }
+    @Test func `a line that is no pair is told by its number, not by what may be a secret`() async {
+        let error = await #expect(throws: Objection.self) { try await work(file: "MIRROR=a\n\nhunter2\n") }
+        #expect(error?.description.contains("secrets:3") == true)
+        #expect(error?.description.contains("hunter2") == false)
     }
 
     @Test func `a secret on the command line is refused, whatever it is`() throws {
@@ -131,7 +117,7 @@ struct InputTests {
 
     @Test func `an edited playbook is told of, with the way to use it`() async throws {
         try await Scratch.with { scratch in
-            let file = try scratch.write(Self.text, to: "patch.yaml")
+            try scratch.write(Self.text, to: "patch.yaml")
             let attached = AttachedPlaybook(file: "patch.yaml", in: scratch.folder, text: Self.text)
             #expect(attached.changeNote(wayOut: "evenkeel abort") == nil)
             try scratch.write(Self.text + "# corrected\n", to: "patch.yaml")
@@ -139,7 +125,7 @@ struct InputTests {
             #expect(note.hasPrefix("patch.yaml has changed since the plan was made"))
             #expect(note.contains("`evenkeel abort`, then plan again"))
             #expect(attached.changeNote(wayOut: nil)?.contains("abort") == false)
-            try FileManager.default.removeItem(atPath: file)
+            try scratch.remove("patch.yaml")
             #expect(attached.changeNote(wayOut: nil) == nil)
         }
     }

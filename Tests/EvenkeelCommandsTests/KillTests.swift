@@ -2,148 +2,100 @@ import Foundation
 import TestSupport
 import Testing
 
+private let earlierProgram = ProcessInfo.processInfo.environment["EVENKEEL_EARLIER"]
+
+enum Soak {
+    static let runs = Int(ProcessInfo.processInfo.environment["EVENKEEL_SOAK"] ?? "") ?? 0
+}
+
 extension Processes {
     /// `kill -9` of the real process at many moments, and what the same plan makes of it afterwards.
-    @Suite(.serialized) struct KillTests {
-        /// The n-th line of progress that contains a text; the kill comes right after it was written.
-        struct Moment: Sendable, CustomTestStringConvertible {
-            var text: String
-            var count = 1
-
-            var testDescription: String { "\(text) (\(count))" }
-
-            /// Counts lines, and says when the moment has come.
-            func watcher() -> (String) -> Bool {
-                var seen = 0
-                return { line in
-                    guard line.contains(text) else { return false }
-                    seen += 1
-                    return seen == count
-                }
-            }
-        }
-
-        static let moments = [
-            Moment(text: " leaves", count: 3), Moment(text: "count: done"), Moment(text: ": uncordoned"),
-            Moment(text: "checked on the live cluster"), Moment(text: ": cordoned"), Moment(text: " is gone", count: 2),
-            Moment(text: "drained"), Moment(text: ": verified"), Moment(text: "wave 1: done"),
-            Moment(text: "drained", count: 4), Moment(text: "wave 4: done"),
+    struct KillTests {
+        /// The kill comes right after the n-th line of progress that contains a text.
+        static let moments: [(text: String, count: Int)] = [
+            (" leaves", 3), ("count: done", 1), (": uncordoned", 1), ("checked on the live cluster", 1),
+            (": cordoned", 1), (" is gone", 2), ("drained", 1), (": verified", 1), ("wave 1: done", 1), ("drained", 4),
+            ("wave 4: done", 1),
         ]
 
         @Test(arguments: moments.prefix(Thoroughness.cases(2, of: moments.count)))
-        func `a run that was killed goes on and does nothing twice`(moment: Moment) async throws {
-            try await Site.with { site in
-                await site.cordon(Site.bystander)
-                try await site.plan()
-                let killed = try await site.tool.run(["run", "plan.json", "--verbose"], killing: moment.watcher())
-                #expect(killed.status == .signaled(9), "\(killed.errors)")
-                let again = try await site.tool.run(["run", "plan.json"])
-                #expect(again.status == .exited(0), "\(again.errors)")
-                await site.expectDoneOnce()
+        func `a run that was killed goes on and does nothing twice`(text: String, count: Int) async throws {
+            try await Site.planned(isBystanderCordoned: true) { site in
+                try await site.kill("run plan.json --verbose", at: text, count: count)
+                try await site.finish("run plan.json")
             }
         }
 
         @Test(.thorough) func `a run that is killed over and over comes to its end`() async throws {
-            try await Site.with { site in
-                await site.cordon(Site.bystander)
-                try await site.plan()
-                for text in [
-                    ": cordoned", " leaves", "drained", ": done", ": uncordoned", "checked on the live cluster",
-                    " leaves",
-                ] {
-                    let moment = Moment(text: text)
-                    let killed = try await site.tool.run(["run", "plan.json", "--verbose"], killing: moment.watcher())
-                    #expect(killed.status == .signaled(9), "\(text): \(killed.errors)")
-                }
-                let last = try await site.tool.run(["run", "plan.json"])
-                #expect(last.status == .exited(0), "\(last.errors)")
-                await site.expectDoneOnce()
+            let texts = [
+                ": cordoned", " leaves", "drained", ": done", ": uncordoned", "checked on the live cluster", " leaves",
+            ]
+            try await Site.planned(isBystanderCordoned: true) { site in
+                for text in texts { try await site.kill("run plan.json --verbose", at: text) }
+                try await site.finish("run plan.json")
             }
         }
 
         @Test func `a step that outlives its killed run is not begun beside itself`() async throws {
-            let script = #"""
-                cd "$(dirname "$SERVICED")"
-                echo "$NODE" >> begun
-                test -e open || read -r line < gate
-                echo "$NODE" >> "$SERVICED"
-                """#
-            try await Site.with(script: script) { site in
-                try await site.plan()
+            try await Site.planned(script: Site.waiting) { site in
                 let gate = try Gate(site.scratch)
                 let killed = try await site.tool.run(["run", "plan.json"]) { line in
                     guard line.contains("drained") else { return false }
-                    for _ in 0..<3_000 where site.scratch.lines("begun").isEmpty {
-                        try await Task.sleep(for: .milliseconds(10))
-                    }
+                    while site.scratch.lines("begun").isEmpty { try await Task.sleep(for: .milliseconds(10)) }
                     return true
                 }
-                #expect(killed.status == .signaled(9))
-                let first = site.scratch.lines("begun")
-                #expect(first.count == 1)
-                let again = try await site.tool.run(["run", "plan.json"]) { line in
-                    if line.contains("continues run-") {
-                        #expect(site.scratch.lines("begun") == first)
-                        try gate.open()
-                    }
-                    return false
+                killed.ends(.signaled(9))
+                try await site.meddle(with: "run plan.json", at: "continues run-") { _ in
+                    #expect(site.scratch.lines("begun").count == 1)
+                    try gate.open()
                 }
-                #expect(again.status == .exited(0), "\(again.errors)")
                 #expect(site.scratch.lines("begun").sorted() == Site.workers)
                 await site.expectDoneOnce()
             }
         }
+    }
 
-        @Test func `a run is taken up by one process at a time`() async throws {
-            let script = #"""
-                cd "$(dirname "$SERVICED")"
-                test -e open || read -r line < gate
-                echo "$NODE" >> "$SERVICED"
-                """#
-            try await Site.with(script: script) { site in
-                try await site.plan()
-                let gate = try Gate(site.scratch)
-                var refusal: Tool.Result?
-                let first = try await site.tool.run(["run", "plan.json"]) { line in
-                    guard refusal == nil, line.contains("drained") else { return false }
-                    refusal = try await site.tool.run(["run", "plan.json", "--quiet"])
-                    try gate.open()
-                    return false
+    /// Long runs by hand: `EVENKEEL_SOAK=N` does N, each killed after random lines until one run comes to its end.
+    @Suite(.enabled(if: Soak.runs > 0, "set EVENKEEL_SOAK to a number of runs")) struct SoakTests {
+        @Test(arguments: 0..<max(1, Soak.runs))
+        func `a run that is killed at random moments does everything once`(seed: Int) async throws {
+            var random = SplitMix(seed: UInt64(seed))
+            try await Site.planned(cluster: Site.cluster(seed: UInt64(seed)), isBystanderCordoned: true) { site in
+                for kills in 1... {
+                    // Past the last line nobody is killed any more; each time the way there is shorter.
+                    var left = Int(random.next() % 50) + 1
+                    let result = try await site.tool.run(["run", "plan.json", "--verbose"]) { _ in
+                        left -= 1
+                        return left == 0
+                    }
+                    if result.status == .exited(0) { break }
+                    try #require(result.status == .signaled(9), "seed \(seed), kill \(kills): \(result.errors)")
+                    try #require(kills < 200, "seed \(seed) comes to no end")
                 }
-                #expect(first.status == .exited(0), "\(first.errors)")
-                #expect(refusal?.status == .exited(1))
-                #expect(refusal?.errors.contains("at work already") == true, "\(refusal?.errors ?? "")")
                 await site.expectDoneOnce()
             }
         }
     }
-}
 
-extension Site {
-    /// Every node serviced once, none left cordoned but the bystander, no pod asked to leave twice.
-    func expectDoneOnce(sourceLocation: SourceLocation = #_sourceLocation) async {
-        #expect(serviced.sorted() == Self.workers, sourceLocation: sourceLocation)
-        let cordoned = await cordoned()
-        #expect(cordoned.allSatisfy { $0 == Self.bystander }, "\(cordoned)", sourceLocation: sourceLocation)
-        let evictions = await evictions()
-        #expect(Set(evictions).count == evictions.count, "\(evictions)", sourceLocation: sourceLocation)
-    }
-}
+    /// What an earlier release has begun, this one brings to its end. `EVENKEEL_EARLIER` names its program.
+    @Suite(.enabled(if: earlierProgram != nil)) struct EarlierReleaseTests {
+        static let moments = [": cordoned", " leaves", "drained", "count: done", ": verified", ": uncordoned"]
 
-/// Holds the playbook's step until it is opened.
-struct Gate {
-    private let scratch: Scratch
-    private let pipe: FileHandle
-
-    init(_ scratch: Scratch) throws {
-        self.scratch = scratch
-        mkfifo(scratch.path("gate"), 0o600)
-        // Open at both ends, so that neither side waits for the other.
-        pipe = try FileHandle(forUpdating: URL(fileURLWithPath: scratch.path("gate")))
-    }
-
-    func open() throws {
-        try scratch.write("", to: "open")
-        try pipe.write(contentsOf: Data("\n".utf8))
+        @Test(arguments: moments, ["--state a", "--from-cluster --state b"])
+        func `a run that died amid a node is finished, from its folder or from the cluster`(
+            text: String,
+            from: String
+        ) async throws {
+            try await Site.with { site in
+                await site.cordon(Site.bystander)
+                let earlier = Tool(folder: site.scratch.folder, program: earlierProgram)
+                let planned = try await earlier.run("plan service \(Site.selection) --output json".words)
+                try site.scratch.write(planned.ends(.exited(0)).output, to: "plan.json")
+                let killed = try await earlier.run("run plan.json --verbose --state a".words) { $0.contains(text) }
+                killed.ends(.signaled(9))
+                await site.releaseLease()
+                try await site.finish("resume \(from)")
+            }
+        }
     }
 }

@@ -7,14 +7,6 @@ import Testing
 
 /// A playbook that installs packages needs the patch of every version on the way.
 struct MissingPatchTests {
-    private static let text = """
-        name: up
-        needsPatch: true
-        steps:
-          - {name: install, run: "true"}
-
-        """
-
     private func plan(to target: String, through versions: [String]) throws -> Plan {
         var plan = Planner(
             cluster: Cluster(nodes: []),
@@ -38,24 +30,20 @@ struct MissingPatchTests {
         ),
     ]
 
-    @Test(arguments: ways)
-    func `all patches that a playbook lacks are asked for at once`(
-        target: String,
-        versions: [String],
-        end: String
-    ) async throws {
+    private func check(_ plan: Plan) async throws {
         try await Scratch.with { scratch in
-            let playbook = try ChosenPlaybook(file: try scratch.write(Self.text, to: "up.yaml"), inputs: [])
-            let plan = try plan(to: target, through: versions)
-            let error = #expect(throws: Objection.self) { try playbook.checkVersions(of: plan) }
-            #expect(error?.description.hasSuffix(end) == true)
+            let file = try scratch.write("name: up\nneedsPatch: true\nsteps: [{name: a, run: b}]\n", to: "up.yaml")
+            try ChosenPlaybook(file: file, inputs: []).checkVersions(of: plan)
         }
     }
 
+    @Test(arguments: ways)
+    func `all missing patches are asked for at once`(target: String, versions: [String], end: String) async {
+        let error = await #expect(throws: Objection.self) { try await check(plan(to: target, through: versions)) }
+        #expect(error?.description.hasSuffix(end) == true)
+    }
+
     @Test func `a way with all patches is accepted`() async throws {
-        try await Scratch.with { scratch in
-            let playbook = try ChosenPlaybook(file: try scratch.write(Self.text, to: "up.yaml"), inputs: [])
-            try playbook.checkVersions(of: plan(to: "1.36.2", through: ["1.35.6", "1.36.2"]))
-        }
+        try await check(plan(to: "1.36.2", through: ["1.35.6", "1.36.2"]))
     }
 }

@@ -24,15 +24,11 @@ extension Processes {
 
         private func serve(at address: String) async throws {
             try await Scratch.with { scratch in
-                try scratch.write(
-                    "ecs: {cluster: shop, region: eu-west-1, endpoint: \"\(address)\"}\n",
-                    to: "evenkeel.yaml"
-                )
-                let tool = Tool(folder: scratch.folder)
+                try scratch.configure("ecs: {cluster: shop, region: eu-west-1, endpoint: \"\(address)\"}")
                 func call(_ words: String) async throws -> String {
-                    let keys = "AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret"
-                    let result = try await tool.shell("\(keys) \"$0\" \(words)")
-                    #expect(result.status == .exited(0), "\(words): \(result.errors)")
+                    let result = try await scratch.shell(
+                        "AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret \"$0\" \(words)"
+                    )
                     return result.output + result.errors
                 }
                 let plan = try await call("plan maintenance")

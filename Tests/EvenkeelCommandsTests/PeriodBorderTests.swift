@@ -18,38 +18,29 @@ struct PeriodBorderTests {
         var end: Int?
     }
 
-    private static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
+    private static let web = SmallShop.web
     private static let length = 30_000
 
     private static func at(_ second: Int) -> Instant { Instant(milliseconds: 1_790_000_000_000) + .seconds(second) }
 
-    private static func plan() async throws -> String {
-        try await Scratch.with { scratch in
-            try scratch.write(Snapshot.smallShop(), to: "shop.json")
-            return try await Tool(folder: scratch.folder)
-                .run(["plan", "maintenance", "--snapshot", "shop.json", "--output", "json"]).output
-        }
-    }
-
     /// - Parameter healthy: how many of three pods, from a second on.
-    private static func write(_ runs: [Run], _ healthy: [(Int, Int)], plan: String, to scratch: Scratch) async throws {
-        let journal = try SQLiteJournal.open(path: scratch.path("journal.sqlite"))
+    private static func write(_ runs: [Run], _ healthy: [(Int, Int)], to scratch: Scratch) async throws {
         for (number, run) in runs.enumerated() {
             let begun = at((run.evictions.first ?? 0) - 10)
-            let record = RunRecord(id: "r-\(number)", startedAt: begun, startedBy: "a", cluster: "shop", plan: plan)
-            try await journal.begin(record)
-            try await journal.record(.cordoned(node: "worker-1"), run: record.id, at: begun)
+            let id = "r-\(number)"
+            let journal = try await SmallShop.record(id, at: begun, in: scratch)
+            try await journal.record(.cordoned(node: "worker-1"), run: id, at: begun)
             for second in run.evictions {
                 let pod = PodID(namespace: "shop", name: "web-5d8f7c9b4-x2vkq")
                 let evicted = Event.evictionAdmitted(node: "worker-1", pod: pod, uid: "\(second)")
-                try await journal.record(evicted, run: record.id, at: at(second))
+                try await journal.record(evicted, run: id, at: at(second))
             }
             guard let end = run.end else { continue }
-            try await journal.record(.uncordoned(node: "worker-1"), run: record.id, at: at(end))
-            try await journal.record(.finished, run: record.id, at: at(end))
+            try await journal.record(.uncordoned(node: "worker-1"), run: id, at: at(end))
+            try await journal.record(.finished, run: id, at: at(end))
         }
         let seen = healthy.map { Observation(at: at($0.0), subject: .workload(web), healthy: $0.1, wanted: 3) }
-        let file = try ObservationFile.open(path: ObservationFile.path(beside: journal.file))
+        let file = try ObservationFile.open(path: ObservationFile.path(beside: scratch.path("journal.sqlite")))
         let span = try await file.beginSpan(Array(seen.prefix(1)), at: at(0))
         try await file.extendSpan(span, with: Array(seen.dropFirst()), until: at(length))
     }
@@ -66,26 +57,16 @@ struct PeriodBorderTests {
     }
 
     /// Runs that looked themselves, each from its first sample up to a second.
-    private static func write(
-        lookingRuns runs: [(healthy: [(Int, Int)], end: Int)],
-        plan: String,
-        to scratch: Scratch
-    ) async throws {
-        let journal = try SQLiteJournal.open(path: scratch.path("journal.sqlite"))
+    private static func write(lookingRuns runs: [(healthy: [(Int, Int)], end: Int)], to scratch: Scratch) async throws {
         for (number, run) in runs.enumerated() {
-            let begun = at(run.healthy[0].0)
-            let record = RunRecord(id: "r-\(number)", startedAt: begun, startedBy: "a", cluster: "shop", plan: plan)
-            try await journal.begin(record)
-            let samples = run.healthy.map {
-                HealthSample(at: at($0.0), subject: .workload(web), healthy: $0.1, wanted: 3)
-            }
-            try await journal.observe(samples, run: record.id)
-            try await journal.record(.finished, run: record.id, at: at(run.end))
+            let (id, start) = ("r-\(number)", run.healthy[0].0)
+            let healthy = run.healthy.map { ($0 - start, $1) }
+            let journal = try await SmallShop.record(id, at: at(start), healthy: healthy, in: scratch)
+            try await journal.record(.finished, run: id, at: at(run.end))
         }
     }
 
     @Test func `two parts of a period have the planned and unplanned seconds of the whole`() async throws {
-        let plan = try await Self.plan()
         var planned = 0.0
         for seed in 0..<UInt64(Thoroughness.cases(20, of: 300)) {
             var random = SplitMix(seed: seed)
@@ -99,7 +80,7 @@ struct PeriodBorderTests {
             let healthy = [(0, 3)] + moments.sorted().map { ($0, random.below(4)) }
             let edges = (0..<3).map { _ in random.below(Self.length) }.sorted()
             try await Scratch.with { scratch in
-                try await Self.write(runs, healthy, plan: plan, to: scratch)
+                try await Self.write(runs, healthy, to: scratch)
                 let first = try await Self.figures(from: edges[0], to: edges[1], scratch)
                 let second = try await Self.figures(from: edges[1], to: edges[2], scratch)
                 let whole = try await Self.figures(from: edges[0], to: edges[2], scratch)
@@ -113,24 +94,21 @@ struct PeriodBorderTests {
         #expect(planned > 0, "nights without planned outages would prove nothing")
     }
 
-    @Test func `an outage months after a run is unplanned, also if a pod was missing when the period began`()
-        async throws
-    {
-        let plan = try await Self.plan()
+    @Test
+    func `an outage months after a run is unplanned, also if a pod was missing when the period began`() async throws {
         try await Scratch.with { scratch in
             let run = Run(evictions: [100], end: 140)
-            try await Self.write([run], [(0, 3), (9000, 2), (11_000, 0), (12_000, 3)], plan: plan, to: scratch)
+            try await Self.write([run], [(0, 3), (9000, 2), (11_000, 0), (12_000, 3)], to: scratch)
             let figures = try await Self.figures(from: 10_000, to: 20_000, scratch)
             #expect(figures.secondsDownUnplanned == 1000 && figures.secondsDownPlanned == 0)
         }
     }
 
     @Test func `a period that begins amid a move knows how many pods there were before`() async throws {
-        let plan = try await Self.plan()
         try await Scratch.with { scratch in
             let run = Run(evictions: [3600], end: 3640)
             let healthy = [(0, 2), (3602, 0), (3900, 2), (4200, 0), (4260, 2)]
-            try await Self.write([run], healthy, plan: plan, to: scratch)
+            try await Self.write([run], healthy, to: scratch)
             // The workload has as many pods as before in second 3900, so that what follows is not the run's doing.
             let figures = try await Self.figures(from: 3660, to: 7200, scratch)
             #expect(figures.secondsDownPlanned == 240 && figures.secondsDownUnplanned == 60)
@@ -138,13 +116,12 @@ struct PeriodBorderTests {
     }
 
     @Test func `an outage that several runs saw is whole, whichever of them the period touches`() async throws {
-        let plan = try await Self.plan()
         try await Scratch.with { scratch in
             let runs = [
                 (healthy: [(100, 3), (400, 0)], end: 1000), (healthy: [(8000, 0)], end: 8100),
                 (healthy: [(20_000, 0), (20_060, 3)], end: 21_000),
             ]
-            try await Self.write(lookingRuns: runs, plan: plan, to: scratch)
+            try await Self.write(lookingRuns: runs, to: scratch)
             let first = try await Self.report(from: 0, to: 5000, scratch)
             #expect(first.totals.secondsDown == 600 && first.totals.mttr == nil)
             #expect(first.workloads.flatMap(\.outages).map(\.over) == [true])
@@ -154,9 +131,8 @@ struct PeriodBorderTests {
     }
 
     @Test func `an outage that a run saw begin is over if a later watch saw the workload up`() async throws {
-        let plan = try await Self.plan()
         try await Scratch.with { scratch in
-            try await Self.write(lookingRuns: [([(100, 3), (400, 0)], 1000)], plan: plan, to: scratch)
+            try await Self.write(lookingRuns: [([(100, 3), (400, 0)], 1000)], to: scratch)
             let file = try ObservationFile.open(path: ObservationFile.path(beside: scratch.path("journal.sqlite")))
             let up = Observation(at: Self.at(7000), subject: .workload(Self.web), healthy: 3, wanted: 3)
             let span = try await file.beginSpan([up], at: Self.at(7000))

@@ -1,4 +1,5 @@
 import Foundation
+import Practice
 import TestSupport
 import Testing
 
@@ -7,49 +8,38 @@ struct PlanEndTests {
     private static let snapshot = MarkdownPage.project.appending(path: "Tests/Benchmarks/Data/thirty-nodes.json")
 
     /// The same cluster with a PodDisruptionBudget that lets nothing go.
-    private static func blocked(by budget: String) throws -> Data {
-        var list = try #require(
-            JSONSerialization.jsonObject(with: Data(contentsOf: snapshot)) as? [String: Any]
-        )
-        var items = try #require(list["items"] as? [[String: Any]])
-        for index in items.indices where items[index]["kind"] as? String == "PodDisruptionBudget" {
-            guard (items[index]["metadata"] as? [String: Any])?["name"] as? String == budget else { continue }
-            var spec = try #require(items[index]["spec"] as? [String: Any])
-            spec["minAvailable"] = nil
-            spec["maxUnavailable"] = 0
-            items[index]["spec"] = spec
+    private static func blocked(by budget: String) throws -> String {
+        var list = try JSONValue(parsing: String(contentsOf: snapshot, encoding: .utf8))
+        var items = list.at("items").items
+        for index in items.indices where items[index].at("kind") == "PodDisruptionBudget" {
+            guard items[index].at("metadata.name").string == budget else { continue }
+            items[index]["spec", "minAvailable"] = nil
+            items[index]["spec", "maxUnavailable"] = 0
         }
-        list["items"] = items
-        return try JSONSerialization.data(withJSONObject: list)
+        list["items"] = .array(items)
+        return list.text
     }
 
-    private struct PlannedNodes: Decodable {
-        struct Wave: Decodable { var nodes: [String] }
-        var waves: [Wave]
-    }
-
-    private static func plan(_ file: String, in scratch: Scratch) async throws -> (end: [Substring], nodes: Set<String>)
-    {
-        let tool = Tool(folder: scratch.folder)
-        let text = try await tool.run(["plan", "maintenance", "--snapshot", file])
-        let json = try await tool.run(["plan", "maintenance", "--snapshot", file, "--output", "json"])
-        let plan = try JSONDecoder().decode(PlannedNodes.self, from: Data(json.output.utf8))
-        return (text.output.split(separator: "\n").suffix(3), Set(plan.waves.flatMap(\.nodes)))
+    private static func plannedNodes(_ file: String, in scratch: Scratch) async throws -> Set<String> {
+        let plan = try await scratch.run("plan maintenance --snapshot \(file) --output json", exits: nil).json
+        return Set(plan.at("waves.nodes").items.flatMap(\.strings))
     }
 
     @Test func `the last lines hold the verdict and the fix that frees most nodes, and it frees those that it names`()
         async throws
     {
         try await Scratch.with { scratch in
-            try Self.blocked(by: "tokenizer").write(to: URL(filePath: scratch.path("blocked.json")))
-            let (end, planned) = try await Self.plan("blocked.json", in: scratch)
+            try scratch.write(Self.blocked(by: "tokenizer"), to: "blocked.json")
+            let text = try await scratch.run("plan maintenance --snapshot blocked.json", exits: nil).output
+            let end = Array(text.split(separator: "\n").suffix(3))
+            let planned = try await Self.plannedNodes("blocked.json", in: scratch)
             #expect(end[0].hasPrefix("PARTLY  ") && end[0].contains(" of 30 nodes can be maintained"), "\(end)")
             #expect(end[1] == "Fix payments/tokenizer [impossible-budget]: set maxUnavailable to 1")
             #expect(end.allSatisfy { $0.count <= 100 })
             let named = Set(end[2].matches(of: /node-\d+/).map { String($0.0) })
             #expect(named.count >= 5 && named.isDisjoint(with: planned), "\(end)")
-            try Data(contentsOf: Self.snapshot).write(to: URL(filePath: scratch.path("fixed.json")))
-            #expect(named.isSubset(of: try await Self.plan("fixed.json", in: scratch).nodes))
+            try FileManager.default.copyItem(atPath: Self.snapshot.path, toPath: scratch.path("fixed.json"))
+            #expect(named.isSubset(of: try await Self.plannedNodes("fixed.json", in: scratch)))
         }
     }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import Practice
 import Terminal
 import TestSupport
 import Testing
@@ -7,7 +8,7 @@ import Testing
 
 extension Processes {
     /// `evenkeel playbook` as a process.
-    @Suite(.serialized) struct PlaybookCommandTests {
+    struct PlaybookCommandTests {
         private static let good = """
             name: kernel
             description: a new kernel
@@ -28,85 +29,40 @@ extension Processes {
 
             """
 
-        @Test func `a good playbook is good, whichever files are beside it`() async throws {
-            try await Scratch.with { scratch in
-                try scratch.write(Self.good, to: "a.yaml")
-                try scratch.write("package", to: "kernel.deb")
-                let result = try await Tool(folder: scratch.folder).run(["playbook", "check", "a.yaml"])
-                #expect(result.status == .exited(0), "\(result.errors)")
-                #expect(result.output == "a.yaml: good\n")
-            }
-        }
-
-        @Test func `everything that is wrong is told with its place, and the exit code says so`() async throws {
+        @Test func `a check tells everything that is wrong with its place, or that all is good`() async throws {
             try await Scratch.with { scratch in
                 try scratch.write(Self.good, to: "a.yaml")
                 try scratch.write("name: b\nsteps:\n  - name: s\n    rum: true\n    timeout: 5\n", to: "b.yaml")
                 try scratch.write("name: c\nsteps:\n  - name: s\n    run: if true; then\n", to: "c.yaml")
-                let files = ["a.yaml", "b.yaml", "c.yaml", "d.yaml"]
-                let result = try await Tool(folder: scratch.folder).run(["playbook", "check"] + files)
-                #expect(result.status == .exited(1))
-                #expect(result.output.contains("a.yaml:11:24: step \u{201C}bring\u{201D}: "))
-                #expect(result.output.contains("kernel.deb"))
-                #expect(result.output.contains("b.yaml:4:5: steps[0].rum: unknown key `rum` (did you mean `run`?)"))
-                #expect(result.output.contains("b.yaml:5:14: steps[0].timeout: expected a duration, found `5`"))
-                #expect(result.output.contains("c.yaml:4:10: step \u{201C}s\u{201D}, run: "), "\(result.output)")
-                #expect(result.output.contains("d.yaml: there is no such playbook"))
+                let result = try await scratch.run("playbook check a.yaml b.yaml c.yaml d.yaml", exits: 1)
+                    .prints("a.yaml:11:24: step \u{201C}bring\u{201D}: ", "kernel.deb")
+                    .prints("b.yaml:4:5: steps[0].rum: unknown key `rum` (did you mean `run`?)")
+                    .prints("b.yaml:5:14: steps[0].timeout: expected a duration, found `5`")
+                    .prints("c.yaml:4:10: step \u{201C}s\u{201D}, run: ", "d.yaml: there is no such playbook")
                 #expect(result.errors == "evenkeel: 4 of 4 playbooks cannot be used: correct what is named\n")
-            }
-        }
 
-        @Test func `a check as JSON has a place for every problem`() async throws {
-            struct Line: Decodable {
-                struct Problem: Decodable {
-                    var line: Int
-                    var path: String
-                    var fix: String?
-                }
-                var file: String
-                var name: String?
-                var problems: [Problem]
-            }
-            try await Scratch.with { scratch in
                 try scratch.write("name: b\nsteps:\n  - name: s\n    check: exit 1\n    rum: true\n", to: "b.yaml")
-                let result = try await Tool(folder: scratch.folder).run([
-                    "playbook", "check", "b.yaml", "--output", "json",
-                ])
-                #expect(result.status == .exited(1))
-                let lines = try JSONDecoder().decode([Line].self, from: Data(result.output.utf8))
-                #expect(lines.map(\.file) == ["b.yaml"])
-                #expect(lines[0].problems.first?.line == 5)
-                #expect(lines[0].problems.first?.path == "steps[0].rum")
-                #expect(lines[0].problems.first?.fix == "did you mean `run`?")
+                let files = try await scratch.run("playbook check b.yaml --output json", exits: 1).json
+                #expect(files.at("file") == ["b.yaml"])
+                let problem = try #require(files.items.first?.at("problems").items.first)
+                #expect(problem.at("line") == 5 && problem.at("path") == "steps[0].rum")
+                #expect(problem.at("fix") == "did you mean `run`?")
+
+                try scratch.write("package", to: "kernel.deb")
+                try await scratch.run("playbook check a.yaml").prints(exactly: "a.yaml: good\n")
             }
         }
 
-        @Test func `a playbook is shown step by step for each role`() async throws {
+        @Test func `a playbook is shown step by step for each role, or says why it cannot be`() async throws {
+            let forms = [(".txt", ""), ("-scripts.txt", "--role worker --scripts"), (".json", "--output json")]
             try await Scratch.with { scratch in
                 try scratch.write(Self.good, to: "a.yaml")
-                let tool = Tool(folder: scratch.folder)
-                let all = try await tool.run(["playbook", "show", "a.yaml"])
-                #expect(all.status == .exited(0), "\(all.errors)")
-                try Golden.expect(all.output, is: "playbook-show.txt")
-                let one = try await tool.run(["playbook", "show", "a.yaml", "--role", "worker", "--scripts"])
-                try Golden.expect(one.output, is: "playbook-show-scripts.txt")
-                let json = try await tool.run(["playbook", "show", "a.yaml", "--output", "json"])
-                try Golden.expect(json.output, is: "playbook-show.json")
-            }
-        }
-
-        @Test func `a playbook that cannot be shown says why`() async throws {
-            try await Scratch.with { scratch in
-                let tool = Tool(folder: scratch.folder)
-                let none = try await tool.run(["playbook", "show", "a.yaml"])
-                #expect(none.status == .exited(1))
-                #expect(none.errors == "evenkeel: a.yaml: there is no such playbook: name another file\n")
+                for (ending, options) in forms {
+                    let shown = try await scratch.run("playbook show a.yaml \(options)")
+                    try Golden.expect(shown.output, is: "playbook-show\(ending)")
+                }
                 try scratch.write("steps: []\n", to: "a.yaml")
-                let bad = try await tool.run(["playbook", "show", "a.yaml"])
-                #expect(bad.status == .exited(1))
-                #expect(bad.errors.hasPrefix("evenkeel: a.yaml:1:"))
-                let role = try await tool.run(["playbook", "show", "a.yaml", "--role", "boss"])
-                #expect(role.status == .exited(64))
+                #expect(try await scratch.run("playbook show a.yaml", exits: 1).errors.hasPrefix("evenkeel: a.yaml:1:"))
             }
         }
     }

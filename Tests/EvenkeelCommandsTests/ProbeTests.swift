@@ -4,6 +4,7 @@ import NIOPosix
 import NodeAccess
 import Playbooks
 import Ports
+import Practice
 import Reliability
 import SSH
 import Subprocess
@@ -14,193 +15,150 @@ import Testing
 @testable import Looks
 
 extension Processes {
-    /// Probes against servers that really listen, straight and through a real sshd.
-    @Suite(.serialized) struct ProbeTests {
-        private static func http(_ web: WebServer, body: String? = nil, via: String? = nil) -> ProbeSettings {
-            ProbeSettings(
-                workload: "shop/web",
-                name: "http",
-                target: .http(url: "\(web.url)/healthz", statuses: 200...399, body: body),
-                timeout: .seconds(20),
-                via: via
-            )
+    /// Probes and gates against servers that really listen, straight and through a real sshd.
+    struct ProbeTests {
+        private typealias Target = ProbeSettings.Target
+
+        private static func page(_ web: WebServer, body: String? = nil) -> Target {
+            .http(url: "\(web.url)/healthz", statuses: 200...399, body: body)
         }
 
-        private static func isGood(_ prober: SystemProber, _ probe: ProbeSettings) async throws -> Bool {
-            if case .good = try await prober.look(probe) { true } else { false }
+        private static func port(_ number: Int) -> Target { .tcp(host: "127.0.0.1", port: number) }
+
+        /// What one look finds, without the time that it took.
+        private struct Looker {
+            enum Outcome { case good, failed, missed }
+
+            var prober = SystemProber()
+
+            func callAsFunction(
+                _ target: Target,
+                via: String? = nil,
+                within timeout: Duration = .seconds(20)
+            ) async throws -> Outcome {
+                let probe = ProbeSettings(workload: "shop/web", name: "up", target: target, timeout: timeout, via: via)
+                let found = try await prober.look(probe)
+                return if case .good = found { .good } else if found == .failed { .failed } else { .missed }
+            }
         }
 
         @Test func `a web server is judged by its status and its body, and a redirect is not followed`() async throws {
-            try await WebServer.serve { web in
-                let prober = SystemProber()
-                #expect(try await Self.isGood(prober, Self.http(web)))
-                #expect(try await Self.isGood(prober, Self.http(web, body: "well")))
-                #expect(try await prober.look(Self.http(web, body: "ill")) == .failed)
+            let look = Looker()
+            let (page, port) = try await WebServer.serve { web async throws -> (Target, Target) in
+                #expect(try await look(Self.port(web.port)) == .good)
+                #expect(try await look(Self.page(web)) == .good)
+                #expect(try await look(Self.page(web, body: "well")) == .good)
+                #expect(try await look(Self.page(web, body: "ill")) == .failed)
                 web.answer(status: 302, ["Location": "/other"])
-                #expect(try await Self.isGood(prober, Self.http(web)))
+                #expect(try await look(Self.page(web)) == .good)
                 web.answer(status: 503)
-                #expect(try await prober.look(Self.http(web)) == .failed)
+                #expect(try await look(Self.page(web)) == .failed)
                 web.fallSilent()
-                var slow = Self.http(web)
-                slow.timeout = .milliseconds(100)
-                #expect(try await prober.look(slow) == .failed)
-                try await prober.shutdown()
+                #expect(try await look(Self.page(web), within: .milliseconds(100)) == .failed)
+                return (Self.page(web), Self.port(web.port))
             }
+            // One that refuses the connection is down at once, however much time it has.
+            #expect(try await look(page, within: .seconds(3600)) == .failed)
+            #expect(try await look(port) == .failed)
+            try await look.prober.shutdown()
         }
 
-        @Test func `a web server that refuses the connection is down at once, however much time it has`() async throws {
-            let closed = try await WebServer.serve { web in
-                var probe = Self.http(web)
-                probe.timeout = .seconds(3600)
-                return probe
-            }
-            let prober = SystemProber()
-            #expect(try await prober.look(closed) == .failed)
-            try await prober.shutdown()
+        @Test func `a command is good or failed, and what cannot be run is missed`() async throws {
+            let look = Looker()
+            #expect(try await look(.command("exit 0")) == .good)
+            #expect(try await look(.command("exit 3")) == .failed)
+            #expect(try await look(.command("exec sleep 600"), within: .milliseconds(100)) == .failed)
+            #expect(try await look(.command("exit 0"), via: "nobody") == .missed)
+            try await look.prober.shutdown()
         }
 
-        @Test func `a port and a command are good or failed, and what cannot be run is missed`() async throws {
-            let prober = SystemProber()
-            let port = try await WebServer.serve { (web) async throws -> Int in
-                #expect(try await Self.isGood(prober, Self.tcp(web.port)))
-                return web.port
+        /// Runs `body` with a way to the nodes n-1 and n-2, and the port of the first. Nobody listens where n-2 should be.
+        private func withNodes(_ body: (SSHNodeShell, [String: NodeTarget], Int) async throws -> Void) async throws {
+            try await Scratch.with { scratch in
+                try await SSHServer.with(scratch, addresses: ["127.0.78.1"]) { sshd in
+                    let options = SSHNodeShell.Options(
+                        credentials: [.privateKeyFile(path: scratch.path("client_key"), passphrase: nil)],
+                        hostKeys: .strict(KnownHosts(text: try scratch.text("known_hosts"), source: "known_hosts")),
+                        retry: SSHRetryPolicy(attempts: 1)
+                    )
+                    let shell = SSHNodeShell(options, time: SystemTime(), on: MultiThreadedEventLoopGroup.singleton)
+                    let nodes = ["n-1", "n-2"].map { name in
+                        let ssh = NodeSSH(host: "127.0.78.\(name.suffix(1))", port: sshd.port, user: NSUserName())
+                        return (name, NodeTarget(node: name, ssh: ssh))
+                    }
+                    try await body(shell, Dictionary(uniqueKeysWithValues: nodes), sshd.port)
+                }
             }
-            #expect(try await prober.look(Self.tcp(port)) == .failed)
-            #expect(try await Self.isGood(prober, Self.command("exit 0")))
-            #expect(try await prober.look(Self.command("exit 3")) == .failed)
-            var endless = Self.command("exec sleep 600")
-            endless.timeout = .milliseconds(100)
-            #expect(try await prober.look(endless) == .failed)
-            var lost = Self.command("exit 0")
-            lost.via = "nobody"
-            #expect(try await prober.look(lost) == .missed)
-            try await prober.shutdown()
         }
 
         @Test func `through a node the same is seen, and a node that is away is missed, not down`() async throws {
-            try await Scratch.with { scratch in
-                try await WebServer.serve { web in
-                    try await SSHServer.with(scratch, addresses: ["127.0.78.1"]) { sshd in
-                        let prober = try await Self.through(scratch, sshd.port)
-                        #expect(try await Self.isGood(prober, Self.http(web, body: "well", via: "n-1")))
-                        #expect(
-                            web.asked.last?.headers["host"] == ["127.0.0.1:\(web.port)"],
-                            "the server is called by its own name"
-                        )
-                        web.answer(status: 500)
-                        #expect(try await prober.look(Self.http(web, via: "n-1")) == .failed)
-                        #expect(try await Self.isGood(prober, Self.tcp(web.port, via: "n-1")))
-                        #expect(try await prober.look(Self.tcp(1, via: "n-1")) == .failed)
-                        #expect(try await Self.isGood(prober, Self.command("exit 0", via: "n-1")))
-                        #expect(try await prober.look(Self.command("exit 4", via: "n-1")) == .failed)
-                        let away = [
-                            Self.http(web, via: "n-2"), Self.tcp(1, via: "n-2"), Self.command("exit 4", via: "n-2"),
-                        ]
-                        for probe in away { #expect(try await prober.look(probe) == .missed) }
-                        try await prober.shutdown()
+            try await withNodes { shell, nodes, _ in
+                let look = Looker(prober: SystemProber(passage: ProbePassage(shell, nodes: nodes)))
+                try await WebServer.serve { web async throws in
+                    for target in [Self.page(web, body: "well"), Self.port(web.port), .command("exit 0")] {
+                        #expect(try await look(target, via: "n-1") == .good, "\(target)")
+                    }
+                    let host = web.asked.last?.headers["host"]
+                    #expect(host == ["127.0.0.1:\(web.port)"], "the server is called by its own name")
+                    web.answer(status: 500)
+                    for target in [Self.page(web), Self.port(1), .command("exit 4")] {
+                        #expect(try await look(target, via: "n-1") == .failed, "\(target)")
+                        #expect(try await look(target, via: "n-2") == .missed, "\(target)")
                     }
                 }
+                try await look.prober.shutdown()
+            }
+        }
+
+        @Test func `a gate looks from a node, and the command sees which one comes back`() async throws {
+            try await withNodes { shell, nodes, port in
+                let gates = SystemGates(nodes: NodeGates(shell, nodes: nodes))
+                let (host, own) = ("127.0.78.1", GateSettings.ownNode)
+                let looks: [(kind: GateSettings.Kind, via: String, obstacle: String?)] = [
+                    (.command(#"test -n "$SSH_CONNECTION" && test "$NODE" = n-1"#), own, nil),
+                    (
+                        .command("echo no driver; exit 3"), "n-1",
+                        "the command ended with exit status 3 on n-1: no driver"
+                    ),
+                    (.tcp(host: host, port: port), "n-1", nil),
+                    (.tcp(host: host, port: 1), "n-1", "127.0.78.1:1 accepts no connection from n-1"),
+                    (.command("true"), "n-9", "the cluster has no node n-9 to look from"),
+                ]
+                for (kind, via, obstacle) in looks {
+                    let gate = GateSettings(name: "driver", places: [.nodes], kind: kind, via: via)
+                    let found = try await gates.obstacle(at: gate, variables: ["NODE": "n-1"], in: nil)
+                    #expect(found == obstacle, "\(kind)")
+                }
+                try await gates.shutdown()
             }
         }
 
         @Test func `a watch with probes tells a server's outage from its own sleep`() async throws {
             try await Site.with { site in
                 try await WebServer.serve { web in
-                    let settings = try site.scratch.text("evenkeel.yaml")
-                    try site.scratch.write(
-                        settings + """
-                            probes:
-                              - {workload: shop/web, name: page, http: "\(web.url)/", every: 250ms, timeout: 20s}
-                              - {workload: shop/cart, name: closed, command: "echo look >> looks; false", every: 250ms, timeout: 20s}
-
-                            """,
-                        to: "evenkeel.yaml"
-                    )
-                    let watch = ["watch", "--config", "evenkeel.yaml", "--state-dir", "state"]
+                    let probes = """
+                        probes:
+                          - {workload: shop/web, name: page, http: "\(web.url)/", every: 250ms, timeout: 20s}
+                          - {workload: shop/cart, name: closed, command: "echo look >> looks; false", every: 250ms, timeout: 20s}
+                        """
+                    try site.configure(probes)
+                    let watch = "watch --config evenkeel.yaml --state-dir state".words
                     let result = try await site.tool.run(watch, with: .terminate) { line in
-                        line.contains("watching") ? try await Self.looks(in: site, atLeast: 8) : false
+                        guard line.contains("watching") else { return false }
+                        while site.scratch.lines("looks").count < 8 { try await Task.sleep(for: .milliseconds(20)) }
+                        return true
                     }
-                    #expect(result.status == .exited(0), "\(result.errors)")
-                    let report = try await site.tool.run([
-                        "report", "--state-dir", "state", "--last", "1h", "--output", "json",
-                    ])
-                    let facts = try JSONDecoder().decode(ProbeFacts.self, from: Data(report.output.utf8))
-                    #expect(facts.probes.map(\.name) == ["closed", "page"])
-                    #expect(facts.probes.map { $0.looks.good > 0 } == [false, true])
-                    #expect(facts.probes[0].looks.failed > 0)
-                    #expect(facts.probes[0].figures.secondsDown == facts.probes[0].figures.secondsObserved)
-                    #expect(facts.probes[1].figures.secondsDown == 0)
-                    #expect((facts.probes[1].looks.latency?.secondsP99 ?? 0) > 0)
-                    let text = try await site.tool.run(["report", "--state-dir", "state", "--last", "1h"])
-                    #expect(text.output.contains("BY READY PODS"), "\(text.output)")
+                    result.ends(.exited(0))
                 }
+                let probes = try await site.run("report --state-dir state --last 1h --output json").json.at("probes")
+                try #require(probes.at("name").strings == ["closed", "page"])
+                let (closed, page) = (probes.items[0], probes.items[1])
+                #expect(closed.at("looks.good").figure == 0 && closed.at("looks.failed").figure > 0)
+                #expect(closed.at("figures.secondsDown").figure == closed.at("figures.secondsObserved").figure)
+                #expect(page.at("looks.good").figure > 0 && page.at("figures.secondsDown").figure == 0)
+                #expect(page.at("looks.latency.secondsP99").figure > 0)
+                try await site.run("report --state-dir state --last 1h").prints("BY READY PODS")
             }
         }
-
-        // MARK: Support
-
-        /// Nobody listens where n-2 should be.
-        private static func through(_ scratch: Scratch, _ port: Int) async throws -> SystemProber {
-            let options = SSHNodeShell.Options(
-                credentials: [.privateKeyFile(path: scratch.path("client_key"), passphrase: nil)],
-                hostKeys: .strict(KnownHosts(text: try scratch.text("known_hosts"), source: "known_hosts")),
-                retry: SSHRetryPolicy(attempts: 1)
-            )
-            let shell = SSHNodeShell(options, time: SystemTime(), on: MultiThreadedEventLoopGroup.singleton)
-            let nodes = ["n-1", "n-2"].map { name in
-                let ssh = NodeSSH(host: "127.0.78.\(name.suffix(1))", port: port, user: NSUserName())
-                return (name, NodeTarget(node: name, ssh: ssh))
-            }
-            return SystemProber(passage: ProbePassage(shell, nodes: Dictionary(uniqueKeysWithValues: nodes)))
-        }
-
-        private static func tcp(_ port: Int, via: String? = nil) -> ProbeSettings {
-            ProbeSettings(
-                workload: "shop/web",
-                name: "tcp",
-                target: .tcp(host: "127.0.0.1", port: port),
-                timeout: .seconds(20),
-                via: via
-            )
-        }
-
-        private static func command(_ script: String, via: String? = nil) -> ProbeSettings {
-            ProbeSettings(
-                workload: "shop/web",
-                name: "command",
-                target: .command(script),
-                timeout: .seconds(20),
-                via: via
-            )
-        }
-
-        /// Waits until the command has been run so often.
-        private static func looks(in site: Site, atLeast count: Int) async throws -> Bool {
-            while site.scratch.lines("looks").count < count { await Task.yield() }
-            return true
-        }
     }
-}
-
-private struct ProbeFacts: Decodable {
-    struct Probe: Decodable {
-        struct Figures: Decodable {
-            var secondsDown, secondsObserved: Double
-        }
-
-        struct Latency: Decodable {
-            var secondsP99: Double
-        }
-
-        struct Looks: Decodable {
-            var good, failed: Int
-            var latency: Latency?
-        }
-
-        var name: String
-        var figures: Figures
-        var looks: Looks
-    }
-
-    var probes: [Probe]
 }

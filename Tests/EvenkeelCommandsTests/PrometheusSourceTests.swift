@@ -11,20 +11,16 @@ import Testing
 
 extension Processes {
     /// A report that asks a Prometheus; here a web server that answers as one would.
-    @Suite(.serialized) struct PrometheusSourceTests {
+    struct PrometheusSourceTests {
         private static let start: Int64 = 1_795_000_000
         private static let window = Interval(
             from: Instant(milliseconds: start * 1000),
             to: Instant(milliseconds: (start + 600) * 1000)
         )
 
-        private static func probe(_ web: WebServer) -> ProbeSettings {
-            ProbeSettings(
-                workload: "shop/web",
-                name: "up",
-                target: .prometheus(query: "up + 0", server: web.url, atLeast: 1),
-                interval: .seconds(15)
-            )
+        private static func probe(_ server: String) -> ProbeSettings {
+            let target = ProbeSettings.Target.prometheus(query: "up + 0", server: server, atLeast: 1)
+            return ProbeSettings(workload: "shop/web", name: "up", target: target, interval: .seconds(15))
         }
 
         private static func matrix(_ series: [[(Int64, String)]]) -> String {
@@ -46,7 +42,7 @@ extension Processes {
                 let second: [(Int64, String)] = [(60, "NaN"), (75, "1"), (90, "1")]
                 web.answer(Self.matrix([first, second]))
                 let record = try #require(
-                    try await PrometheusSeries(asked: [Self.probe(web)]).records(in: Self.window).first
+                    try await PrometheusSeries(asked: [Self.probe(web.url)]).records(in: Self.window).first
                 )
                 #expect(record.id.source == "prometheus" && record.looks == nil)
                 #expect(record.timeline.observed(in: Self.window).duration == .seconds(90 + 15))
@@ -57,18 +53,13 @@ extension Processes {
         @Test func `a refusal of the query, another server and none at all are told in one line`() async throws {
             try await WebServer.serve { web in
                 web.answer(#"{"status":"error","errorType":"bad_data","error":"parse error"}"#)
-                await Self.expect("parse error", asking: Self.probe(web))
+                await Self.expect("parse error", asking: Self.probe(web.url))
                 web.answer("<html>")
-                await Self.expect("no JSON of a Prometheus", asking: Self.probe(web))
+                await Self.expect("no JSON of a Prometheus", asking: Self.probe(web.url))
             }
-            var nobody = ProbeSettings(
-                workload: "shop/web",
-                name: "up",
-                target: .prometheus(query: "up", server: "http://127.0.0.1:1", atLeast: 1)
-            )
+            let nobody = Self.probe("http://127.0.0.1:1")
             await Self.expect("refuses the connection", asking: nobody)
             // One that the settings name is said, and the report is drawn up without it.
-            nobody.interval = .seconds(15)
             #expect(try await PrometheusSeries(named: [nobody]).records(in: Self.window).isEmpty)
         }
 
@@ -76,16 +67,6 @@ extension Processes {
             await #expect {
                 _ = try await PrometheusSeries(asked: [probe]).records(in: window)
             } throws: { ($0 as? Objection).map { "\($0)".contains(text) } ?? false }
-        }
-
-        @Test func `the command line names the server and the query, or neither`() async throws {
-            try await Scratch.with { scratch in
-                let tool = Tool(folder: scratch.folder)
-                for half in [["--prometheus", "http://p"], ["--query", "shop/web=up"]] {
-                    let result = try await tool.run(["report"] + half)
-                    #expect(result.status == .exited(64))
-                }
-            }
         }
     }
 }

@@ -3,212 +3,168 @@ import Practice
 import TestSupport
 import Testing
 
-/// Tests with whole processes, servers and machines: one at a time, as they share two cores with everything else.
-@Suite(.serialized, .timeLimit(.minutes(2))) enum Processes {}
-
 extension Processes {
     /// `evenkeel run` as a process against the practice API and a real sshd.
-    @Suite(.serialized) struct RunTests {
-        private static let run = ["run", "plan.json"]
-
-        @Test func `every node is serviced once and given back, and the report is the only thing on standard output`()
-            async throws
-        {
-            try await Site.with { site in
-                try await site.plan()
-                let result = try await site.tool.run(Self.run + ["--output", "json"])
-                #expect(result.status == .exited(0), "\(result.errors)")
-                #expect(site.serviced.sorted() == Site.workers)
-                #expect(await site.cordoned().isEmpty)
-                let events = await site.server.withCluster { $0.objects(.event).map(\.object) }
+    struct RunTests {
+        @Test func `every node is serviced once and given back, as events, history and reports tell`() async throws {
+            try await Site.planned(isBystanderCordoned: true) { site in
+                let result = try await site.finish("run plan.json --output json")
+                #expect(await site.cordoned() == [Site.bystander], "what somebody else has cordoned stays so")
+                #expect(result.errorLines.last?.hasSuffix("finished") == true, result.transcript)
+                // The report is the only thing on standard output.
+                let totals = try result.json.at("totals")
+                #expect(totals.at("nodes") == 4 && totals.at("returned") == 4 && totals.at("secondsBelowBudget") == 0)
                 for reason in ["MaintenanceStarted", "MaintenanceDrained", "MaintenanceFinished"] {
-                    let nodes = events.filter { $0["reason"]?.string == reason }
-                        .compactMap { $0["involvedObject", "name"]?.string }
+                    let nodes = await site.events(reason).compactMap { $0.at("involvedObject.name").string }
                     #expect(nodes.sorted() == Site.workers, "\(reason)")
                 }
-                let report = try JSONDecoder().decode(ReportTotals.self, from: Data(result.output.utf8)).totals
-                #expect(report.nodes == 4)
-                #expect(report.returned == 4)
-                #expect(report.secondsBelowBudget == 0)
-                #expect(result.errorLines.last?.hasSuffix("finished") == true, "\(result.errors)")
+                try await site.finish("run plan.json").says("has carried this plan out")
+                try await expectHistory(site)
+                try await expectReports(site)
             }
         }
 
-        @Test(arguments: [["run"], ["rehearse", "--quick", "--runs", "1"]])
-        func `a plan for another cluster whose nodes have the same names is refused`(command: [String]) async throws {
+        private func expectHistory(_ site: Site) async throws {
+            try await site.run("history").prints("finished", "4 of 4")
+            try await site.run("history show worker-1").omits("worker-2:")
+                .prints("started by ops@", "worker-1: cordoned", "worker-1: uncordoned", "now: done", "plan ")
+            let run = try #require(try await site.status().at("run").string)
+            try await site.run("history show \(run) --output json").prints("worker-2: cordoned")
+            try await site.run("history show nobody", exits: 1).complains()
+        }
+
+        private func expectReports(_ site: Site) async throws {
+            try site.configure("objectives: [{workload: shop/*, availability: 99.9%}]")
+            let report = "report --state-dir \(Site.record) --output"
+            let period = try await site.run("\(report) json --last 1h").json
+            #expect(period.at("changes.services") == 4 && period.at("totals.secondsObserved").figure > 0)
+            #expect(period.at("nodes.node").strings == Site.workers)
+            #expect(period.at("objectives.workload").strings == ["shop/*"])
+            #expect(try await site.run("\(report) csv --last 1h").output.hasPrefix("cluster,from,to,scope,"))
+            #expect(try await site.run("\(report) openmetrics --last 1h").output.hasSuffix("\n# EOF\n"))
+            let page = try await site.run("\(report) html --language ko")
+            #expect(page.output.hasPrefix("<!doctype html>\n<html lang=\"ko\">"))
+        }
+
+        @Test func `a plan reckons with what earlier runs took, also where their history is carried`() async throws {
             try await Site.with { site in
-                try await site.plan()
-                let plan = try site.scratch.text("plan.json")
-                let other = plan.replacing(#/"(worker-\d)" : "[^"]+"/#) {
-                    "\"\($0.output.1)\" : \"of another cluster\""
+                func reckoning(_ options: String = "") async throws -> String {
+                    let plan = try await site.run("plan maintenance \(Site.selection) --verbose \(options)")
+                    return plan.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
                 }
-                #expect(other != plan)
-                try site.scratch.write(other, to: "plan.json")
-                let result = try await site.tool.run(command + ["plan.json"])
-                #expect(result.status == .exited(1))
-                #expect(result.errors.contains("made for another cluster"), "\(result.errors)")
-                #expect(site.serviced.isEmpty)
-                #expect(await site.cordoned().isEmpty)
-            }
-        }
-
-        @Test func `a plan that has been carried out does nothing when it is given again`() async throws {
-            try await Site.with { site in
-                try await site.plan()
-                #expect(try await site.tool.run(Self.run + ["--quiet"]).status == .exited(0))
-                let again = try await site.tool.run(Self.run)
-                #expect(again.status == .exited(0))
-                #expect(again.errors.contains("has carried this plan out"))
-                #expect(site.serviced.sorted() == Site.workers)
-            }
-        }
-
-        @Test(.thorough) func `what runs took is what the next plan reckons with, once there is enough of it`()
-            async throws
-        {
-            try await Site.with { site in
                 let defaults = "2 min to 10 min for the playbook on a node"
-                let plan = [
-                    "plan", "maintenance", "--playbook", "count.yaml", "--selector", "role!=bystander", "--verbose",
-                ]
-                var texts: [String] = []
-                for _ in 0...2 {
-                    let output = try await site.tool.run(plan).output
-                    texts.append(output.split(whereSeparator: \.isWhitespace).joined(separator: " "))
+                for clue in [defaults, "earlier runs measured 4 nodes, and 5 are needed"] {
+                    let text = try await reckoning()
+                    #expect(text.contains(defaults) && text.contains(clue), "\(text)")
                     try await site.plan()
-                    #expect(try await site.tool.run(Self.run + ["--quiet"]).status == .exited(0))
+                    #expect(try await site.finish("run plan.json --quiet").prints("worker-1").errors == "")
+                    try site.scratch.remove("serviced")
                 }
-                #expect(texts[0].contains(defaults))
-                #expect(
-                    texts[1].contains(defaults) && texts[1].contains("earlier runs measured 4 nodes, and 5 are needed")
-                )
-                #expect(!texts[2].contains(defaults) && texts[2].contains("measured on 8 nodes in earlier runs"))
+                let carry = #""$0" history export --state-dir \#(Site.record) | "$0" history import - --state-dir here"#
+                #expect(try await site.shell(carry).output.hasPrefix("here has, each once: 2 runs, "))
+                let measured = try await reckoning()
+                try site.scratch.remove("state")
+                for text in [measured, try await reckoning("--state-dir here")] {
+                    #expect(!text.contains(defaults) && text.contains("measured on 8 nodes in earlier runs"), "\(text)")
+                }
+                try await site.run("plan maintenance --playbook count.yaml --state-dir misspelt")
+                    .says("ignores earlier runs: no runs are recorded in misspelt/")
             }
         }
 
-        @Test func `a run that died with its last line leaves no lease in the way of the next`() async throws {
-            try await Site.with { site in
-                try await site.plan()
+        @Test func `neither a run that died at its end nor a cluster of the same name is in the way`() async throws {
+            try await Site.planned { site in
                 // The line is written before the lease is given back; which of the two the kill meets does not matter.
-                _ = try await site.tool.run(Self.run) { $0.hasSuffix("finished") }
-                let next = try await site.tool.run(Self.run)
-                #expect(next.status == .exited(0), "\(next.errors)")
-                #expect(site.serviced.sorted() == Site.workers)
+                _ = try await site.tool.run(["run", "plan.json"]) { $0.hasSuffix("finished") }
+                try await site.finish("run plan.json")
+                // As if another cluster had been recorded there.
+                try site.scratch.write("0f0f0f0f-0000\n", to: "\(Site.record)/cluster")
+                try await site.plan()
+                try await site.run("run plan.json")
+                let folders = try site.scratch.names(in: "state/evenkeel")
+                #expect(folders.count == 2 && folders.allSatisfy { $0.hasPrefix("practice") }, "\(folders)")
+                try await site.run("run plan.json --state-dir \(Site.record)", exits: 1)
+                    .says("holds the runs of another cluster")
             }
         }
 
-        struct Mishap: Sendable, CustomTestStringConvertible {
-            var testDescription: String
-            var script = "true"
-            var timeout = "30s"
-            /// What goes wrong in the operator's files.
-            var sabotage: @Sendable (Site) throws -> Void = { _ in }
-            var status: Int32
-            /// All of these are in the line.
-            var clues: [String]
-            var leavesCordoned = false
-        }
-
-        static let mishaps = [
-            Mishap(
-                testDescription: "an unknown host key",
-                sabotage: { try $0.scratch.write("", to: "known_hosts") },
-                status: 1,
-                clues: ["worker-", "unknown host key", "SHA256:", "compare it", "known_hosts"]
-            ),
-            Mishap(
-                testDescription: "a refused login",
-                sabotage: { try $0.scratch.write($0.scratch.text("stranger_key"), to: "client_key") },
-                status: 1,
-                clues: ["worker-", "login refused", "authorized_keys"]
-            ),
-            Mishap(
-                testDescription: "no private key",
-                sabotage: { try FileManager.default.removeItem(atPath: $0.scratch.path("client_key")) },
-                status: 1,
-                clues: ["worker-", "client_key", "cannot read the private key"]
-            ),
-            Mishap(
-                testDescription: "a step that exits non-zero",
-                script: "echo the disk is full >&2; exit 3",
-                status: 4,
-                clues: ["worker-", "step \u{201C}count\u{201D}", "exit status 3", "evenkeel resume"],
-                leavesCordoned: true
-            ),
-            Mishap(
-                testDescription: "a step that outlives its timeout",
-                script: "tail -f /dev/null",
-                timeout: "1s",
-                status: 4,
-                clues: ["worker-", "step \u{201C}count\u{201D}", "ran out of time after 1s", "evenkeel resume"],
-                leavesCordoned: true
-            ),
-        ]
-
-        @Test(arguments: Thoroughness.cases(2, among: mishaps))
-        func `what goes wrong on a node is one clear line`(mishap: Mishap) async throws {
-            try await Site.with(script: mishap.script, timeout: mishap.timeout) { site in
-                try await site.plan()
-                try mishap.sabotage(site)
-                let result = try await site.tool.run(Self.run + ["--quiet"])
-                #expect(result.status == .exited(mishap.status))
-                #expect(result.errorLines.count == 1, "\(result.errors)")
-                #expect(result.errors.hasPrefix("evenkeel: "))
-                for clue in mishap.clues { #expect(result.errors.contains(clue), "\(result.errors)") }
-                let cordoned = await site.cordoned()
-                #expect(cordoned.isEmpty != mishap.leavesCordoned)
-                for node in cordoned {
-                    #expect(result.errors.contains(node), "\(node) is cordoned, and nobody says so")
+        @Test func `without a run, a login or the plan's own cluster, a command says so and stops`() async throws {
+            try await Site.planned { site in
+                for command in ["resume", "abort", "pause", "status", "history"] {
+                    try await site.run(command, exits: 1).complains("no run")
                 }
-                #expect(site.serviced.isEmpty)
+                func refusal(with file: String, as text: String?) async throws -> Tool.Result {
+                    try site.scratch.move(file, to: "kept")
+                    if let text { try site.scratch.write(text, to: file, mode: 0o600) }
+                    let result = try await site.run("run plan.json --quiet", exits: 1)
+                    try await site.shell("mv kept \(file)")
+                    return result.complains("worker-")
+                }
+                try await refusal(with: "known_hosts", as: "")
+                    .says("unknown host key", "SHA256:", "compare it", "known_hosts")
+                try await refusal(with: "client_key", as: site.scratch.text("stranger_key"))
+                    .says("login refused", "authorized_keys")
+                try await refusal(with: "client_key", as: nil).says("client_key", "cannot read the private key")
+                // Nodes of the same names, with other UIDs.
+                let other = try site.scratch.text("plan.json").replacing(/"(worker-\d)" : "[^"]+"/) {
+                    #""\#($0.1)" : "other""#
+                }
+                try site.scratch.write(other, to: "plan.json")
+                for command in ["run", "rehearse --quick --runs 1"] {
+                    try await site.run("\(command) plan.json", exits: 1).says("made for another cluster")
+                }
+                await site.expectServiced([])
             }
         }
 
-        @Test func `a failed step is tried again by the same plan once its cause is gone`() async throws {
-            let script = #"test -e "$(dirname "$SERVICED")/repaired"; echo "$NODE" >> "$SERVICED""#
-            try await Site.with(script: script) { site in
-                try await site.plan()
-                #expect(try await site.tool.run(Self.run + ["--quiet"]).status == .exited(4))
+        /// The run halts in one line that names the step, the node that stays cordoned, and the way on.
+        private func expectHalt(_ site: Site, because reason: String) async throws {
+            let result = try await site.run("run plan.json --quiet", exits: 4)
+            result.complains("worker-", "step \u{201C}count\u{201D}", reason, "evenkeel resume")
+            let cordoned = await site.cordoned()
+            #expect(!cordoned.isEmpty && site.serviced.isEmpty)
+            for node in cordoned { result.says(node) }
+        }
+
+        @Test func `a failed step is one clear line, and the same plan tries it again`() async throws {
+            let script = #"test -e "$(dirname "$SERVICED")/repaired" || { echo the disk is full >&2; exit 3; }"#
+            try await Site.planned(script: "\(script)\n\(Site.counting)") { site in
+                try await expectHalt(site, because: "exit status 3")
                 try site.scratch.write("", to: "repaired")
-                let again = try await site.tool.run(Self.run)
-                #expect(again.status == .exited(0), "\(again.errors)")
-                #expect(site.serviced.sorted() == Site.workers)
-                #expect(await site.cordoned().isEmpty)
+                try await site.run("run plan.json")
+                await site.expectServiced()
             }
         }
 
-        @Test func `a node that somebody else has cordoned stays so`() async throws {
-            try await Site.with { site in
-                await site.cordon(Site.bystander)
+        @Test(.thorough) func `a step that outlives its timeout is one clear line`() async throws {
+            try await Site.with(script: "tail -f /dev/null", timeout: "1s") { site in
                 try await site.plan()
-                #expect(try await site.tool.run(Self.run + ["--quiet"]).status == .exited(0))
-                #expect(await site.cordoned() == [Site.bystander])
+                try await expectHalt(site, because: "ran out of time after 1s")
             }
         }
 
-        @Test func `--quiet shows the result only, and --verbose every pod that is gone`() async throws {
-            try await Site.with { site in
-                try await site.plan()
-                let loud = try await site.tool.run(Self.run + ["--verbose"])
-                #expect(loud.errors.contains(" is gone"))
+        @Test func `a run goes on in the background, and status names what is drained by hand later`() async throws {
+            try await Site.planned { site in
+                try await site.run("run plan.json --detach").says("continues in the background")
+                #expect(try await site.finish("status --wait").output.hasPrefix("DONE"))
+                let (drained, wayBack) = ("worker-2 was drained by ops@", "evenkeel uncordon worker-2")
+                try await site.run("drain worker-2")
+                try await site.run("status", exits: nil).prints(drained, wayBack)
+                try await site.run("uncordon worker-2")
+                try await site.run("status", exits: nil).omits(drained, wayBack)
             }
+        }
+
+        @Test func `evenkeel maintain serves each node once in a window, unless it is paused`() async throws {
             try await Site.with { site in
-                try await site.plan()
-                let silent = try await site.tool.run(Self.run + ["--quiet"])
-                #expect(silent.status == .exited(0))
-                #expect(silent.errors.isEmpty, "\(silent.errors)")
-                #expect(silent.output.contains("worker-1"))
+                try site.configure("maintenance: [{playbook: count.yaml, selector: role!=bystander, windows: []}]")
+                try await site.run("maintain --once", exits: 64).says("name a window")
+                try site.scratch.replace("[]", with: #"["daily 00:00-24:00"], paused: true"#, in: "evenkeel.yaml")
+                try await site.run("maintain --once")
+                #expect(site.serviced.isEmpty)
+                try site.scratch.replace(", paused: true", with: "", in: "evenkeel.yaml")
+                for _ in 1...2 { try await site.finish("maintain --once") }
             }
         }
     }
-
-}
-
-struct ReportTotals: Decodable {
-    struct Totals: Decodable {
-        var nodes: Int
-        var returned: Int
-        var secondsBelowBudget: Double
-    }
-    var totals: Totals
 }

@@ -5,90 +5,56 @@ import Testing
 extension Processes {
     /// `evenkeel exec` and `ssh` with one configuration: they log in at the same servers, one after the other, from the
     /// same address, as the same user with the same key.
-    @Suite(.serialized) struct SameWayTests {
-        struct Case: Sendable, CustomTestStringConvertible {
-            var testDescription: String
-            /// Lines before those that hold for all machines.
-            var config: String
-            /// How many servers are logged in to.
-            var logins = 1
-        }
+    struct SameWayTests {
+        /// Lines before those that hold for all machines, and how many servers are logged in to.
+        typealias Way = (config: String, logins: Int)
 
-        static let cases = [
-            Case(
-                testDescription: "jumps of jumps",
-                config: "Host b1\n HostName 127.0.81.1\nHost b2\n HostName 127.0.81.2\n ProxyJump b1\n"
-                    + "Host m\n HostName 127.0.81.3\n ProxyJump b2",
-                logins: 3
+        private static let first = "Host b1\n HostName 127.0.81.1\n"
+        private static let connect = "bash FOLDER/connect %h %p"
+        private static let ways: KeyValuePairs<String, Way> = [
+            "jumps of jumps": ("\(first)Host b2\n HostName 127.0.81.2\n ProxyJump b1\nHost m\n ProxyJump b2", 3),
+            "a list of jumps": ("Host m\n ProxyJump 127.0.81.1,127.0.81.2", 3),
+            "a command": ("Host m\n ProxyCommand \(connect)", 1),
+            "a command before a jump host": ("\(first) ProxyCommand \(connect)\nHost m\n ProxyJump b1", 2),
+            "ssh -W": ("\(first)Host m\n ProxyCommand ssh -F FOLDER/ssh_config -W %h:%p b1", 2),
+            "a command that is ssh itself": ("\(first)Host m\n ProxyCommand ssh -F FOLDER/ssh_config b1 \(connect)", 2),
+            "a first value that wins": ("Host m\n ProxyCommand none\nHost *\n ProxyJump 127.0.81.1", 1),
+            "a missing first key": ("Host m\n IdentityFile FOLDER/nothere\n IdentityFile FOLDER/second", 1),
+            "an RSA key": ("Host m\n IdentityFile FOLDER/rsa", 1),
+            "an RSA key in PEM format": ("Host m\n IdentityFile FOLDER/pem", 1),
+            "a certificate": ("Host m\n IdentityFile FOLDER/signed", 1),
+            "a certificate of an RSA key elsewhere": (
+                "Host m\n IdentityFile FOLDER/signed-rsa\n CertificateFile FOLDER/elsewhere.pub", 1
             ),
-            Case(testDescription: "a list of jumps", config: "Host m\n ProxyJump 127.0.81.1,127.0.81.2", logins: 3),
-            Case(testDescription: "a command", config: "Host m\n ProxyCommand bash FOLDER/connect %h %p"),
-            Case(
-                testDescription: "a command before a jump host",
-                config: "Host b1\n HostName 127.0.81.1\n ProxyCommand bash FOLDER/connect %h %p\nHost m\n ProxyJump b1",
-                logins: 2
+            "another name for the server's key": (
+                "Host m\n HostKeyAlias machine\n UserKnownHostsFile FOLDER/aliases", 1
             ),
-            Case(
-                testDescription: "ssh -W",
-                config: "Host b1\n HostName 127.0.81.1\nHost m\n ProxyCommand ssh -F FOLDER/ssh_config -W %h:%p b1",
-                logins: 2
-            ),
-            Case(
-                testDescription: "a command that is ssh itself",
-                config: "Host b1\n HostName 127.0.81.1\n"
-                    + "Host m\n ProxyCommand ssh -F FOLDER/ssh_config b1 bash FOLDER/connect %h %p",
-                logins: 2
-            ),
-            Case(
-                testDescription: "a first value that wins",
-                config: "Host m\n ProxyCommand none\nHost *\n ProxyJump 127.0.81.1"
-            ),
-            Case(
-                testDescription: "a missing first key",
-                config: "Host m\n IdentityFile FOLDER/nothere\n IdentityFile FOLDER/second"
-            ),
-            Case(testDescription: "an RSA key", config: "Host m\n IdentityFile FOLDER/rsa"),
-            Case(testDescription: "an RSA key in PEM format", config: "Host m\n IdentityFile FOLDER/pem"),
-            Case(testDescription: "a certificate", config: "Host m\n IdentityFile FOLDER/signed"),
-            Case(
-                testDescription: "a certificate of an RSA key elsewhere",
-                config: "Host m\n IdentityFile FOLDER/signed-rsa\n CertificateFile FOLDER/elsewhere.pub"
-            ),
-            Case(
-                testDescription: "another name for the server's key",
-                config: "Host m\n HostKeyAlias machine\n UserKnownHostsFile FOLDER/aliases"
-            ),
-            Case(
-                testDescription: "any server's key",
-                config: "Host m\n StrictHostKeyChecking no\n UserKnownHostsFile /dev/null"
-            ),
-            Case(testDescription: "an own address", config: "Host m\n BindAddress 127.0.81.9"),
-            Case(
-                testDescription: "conditions",
-                config: "Match originalhost m !exec \"test %n != m\"\n ProxyJump 127.0.81.2\nMatch final host 127.*\n"
-                    + " IdentityFile FOLDER/second",
-                logins: 2
+            "any server's key": ("Host m\n StrictHostKeyChecking no\n UserKnownHostsFile /dev/null", 1),
+            "an own address": ("Host m\n BindAddress 127.0.81.9", 1),
+            "conditions": (
+                "Match originalhost m !exec \"test %n != m\"\n ProxyJump 127.0.81.2\nMatch final host 127.*\n"
+                    + " IdentityFile FOLDER/second", 2
             ),
         ]
 
-        @Test(arguments: cases.prefix(Thoroughness.cases(2, of: cases.count)))
-        func `a machine is reached as ssh reaches it`(item: Case) async throws {
+        @Test func `a machine is reached as ssh reaches it`() async throws {
             try await Scratch.with { scratch in
+                try scratch.configure("ssh: {config: ssh_config, agent: false}")
+                try scratch.write("m\n", to: "hosts")
                 try await Machines.with(scratch) { machines in
-                    let config = item.config.replacing("FOLDER", with: scratch.folder) + machines.commonConfig
-                    try scratch.write(config, to: "ssh_config")
-                    try scratch.write("ssh: {config: ssh_config, agent: false}\n", to: "evenkeel.yaml")
-                    try scratch.write("m\n", to: "hosts")
-                    let tool = Tool(folder: scratch.folder)
-                    let other = try await tool.shell("ssh -F ssh_config -o BatchMode=yes m echo hello </dev/null")
-                    let expected = try machines.takeLogins()
-                    let result = try await tool.run(["exec", "--hosts-file", "hosts", "--", "echo hello"])
-                    let found = try machines.takeLogins()
-                    #expect(other.output == "hello\n", "\(other.errors)")
-                    // A certificate is told in lines of its own.
-                    #expect(expected.count >= item.logins)
-                    #expect(result.output == "m: hello\n", "\(result.errors)")
-                    #expect(found == expected)
+                    for (name, way) in Self.ways.prefix(Thoroughness.cases(2, of: Self.ways.count)) {
+                        let config = way.config.replacing("FOLDER", with: scratch.folder) + machines.commonConfig
+                        try scratch.write(config, to: "ssh_config")
+                        let other = try await scratch.tool.shell(
+                            "ssh -F ssh_config -o BatchMode=yes m echo hello </dev/null"
+                        )
+                        let expected = try machines.takeLogins()
+                        // A certificate is told in lines of its own.
+                        #expect(other.output == "hello\n" && expected.count >= way.logins, "\(name): \(other.errors)")
+                        let result = try await scratch.run("exec --hosts-file hosts -- 'echo hello'", exits: nil)
+                        #expect(result.output == "m: hello\n", "\(name): \(result.errors)")
+                        #expect(try machines.takeLogins() == expected, "\(name)")
+                    }
                 }
             }
         }
@@ -101,8 +67,7 @@ private struct Machines {
     let server: SSHServer
 
     static func with(_ scratch: Scratch, _ body: (Machines) async throws -> Void) async throws {
-        let keys = try await Tool(folder: scratch.folder).shell(
-            """
+        let keys = """
             set -e
             make() { ssh-keygen -q -N '' -C test "$@"; }
             for name in host usual second authority signed; do make -t ed25519 -f $name; done
@@ -113,8 +78,7 @@ private struct Machines {
             cat usual.pub second.pub rsa.pub pem.pub >authorized_keys
             echo "machine $(cat host.pub)" >aliases
             """
-        )
-        try #require(keys.status == .exited(0), "\(keys.errors)")
+        try await scratch.shell(keys)
         try scratch.write("exec 3<>/dev/tcp/$1/$2; cat <&3 & cat >&3; kill $!\n", to: "connect")
         try await SSHServer.run(
             in: URL(filePath: scratch.folder),

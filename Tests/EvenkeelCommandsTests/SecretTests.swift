@@ -2,66 +2,108 @@ import Foundation
 import TestSupport
 import Testing
 
+/// Lists the arguments of all processes in `serviced.ps`.
+private let listing =
+    #"for process in /proc/[0-9]*; do tr '\0' ' ' <"$process/cmdline" 2>/dev/null || :; echo; done >>"$SERVICED.ps""#
+
+/// Whether accounts can be made that nobody else sees, and sudo be asked.
+private let hasAccounts =
+    geteuid() == 0
+    && ["sudo", "script", "unshare", "openssl"].allSatisfy {
+        FileManager.default.isExecutableFile(atPath: "/usr/bin/\($0)")
+    }
+
 extension Processes {
     /// Where a secret could show: everything that a run writes, and the arguments of every process meanwhile.
-    @Suite(.serialized) struct SecretTests {
-        /// Quotes and spaces, so that no escaped form of it hides from the search either.
-        private static let secret = #"hunter2 "of" wolves"#
-
-        /// Says the secret on both streams, and lists the arguments of all processes and their environments' names.
-        private static func script(end: String) -> String {
-            """
-            echo "token: $TOKEN"
-            echo "token: $TOKEN" >&2
-            for process in /proc/[0-9]*; do tr '\\0' ' ' <"$process/cmdline" 2>/dev/null || :; echo; done >>"$SERVICED.ps"
-            \(end)
-            """
-        }
-
-        private static func with(end: String, _ body: (Site) async throws -> Void) async throws {
-            try await Site.with(script: script(end: end)) { site in
-                let playbook = try site.scratch.text("count.yaml")
-                    .replacing("inputs:\n", with: "inputs:\n  TOKEN: {secret: true, required: true}\n")
-                try site.scratch.write(playbook, to: "count.yaml")
-                let file = try site.scratch.write("TOKEN=\(secret)\n", to: "secrets")
-                try FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: file)
-                try await site.plan()
-                try await body(site)
-            }
-        }
-
-        /// The files of the folder that hold the secret, but for the operator's own.
-        private static func leaks(_ site: Site) throws -> [String] {
-            let needles = [Self.secret, "hunter2"].map { Data($0.utf8) }
-            return try site.scratch.contents().filter { name, bytes in
-                name != "secrets" && needles.contains { bytes.range(of: $0) != nil }
-            }.keys.sorted()
-        }
-
-        private static let ends = [
-            (#"echo "the server refused $TOKEN" >&2; exit 1"#, Int32(4)), ("exit 3", 4),
-            (#"echo "$NODE" >>"$SERVICED""#, 0),
+    struct SecretTests {
+        private static let ends: [(String, Int32)] = [
+            (#"echo "the server refused $TOKEN" >&2; exit 1"#, 4), ("exit 3", 4), (Site.counting, 0),
         ]
 
         @Test(arguments: Thoroughness.cases(1, among: ends))
-        func `a secret is in no journal, output, error, report or process list`(
-            end: String,
-            status: Int32
-        )
-            async throws
+        func `a secret is in no journal, output, error, report or process list`(end: String, status: Int32) async throws
         {
-            try await Self.with(end: end) { site in
-                let options = ["--input-file", "secrets", "--verbose", "--output", "json"]
-                let run = try await site.tool.run(["run", "plan.json"] + options)
-                #expect(run.status == .exited(status), "\(run.errors)")
-                let report = try await site.tool.run(["report", "--output", "json"])
-                for text in [run.output, run.errors, report.output, report.errors] {
-                    #expect(!text.contains("hunter2"), "\(text)")
-                }
-                // The step did see it, and its output is kept, without it.
-                #expect(run.errors.contains("token: •••"), "\(run.errors)")
+            let telling = #"echo "token: $TOKEN"; echo "token: $TOKEN" >&2"#
+            try await Site.with(script: "\(telling)\n\(listing)\n\(end)") { site in
+                // Quotes and spaces, so that no escaped form of it hides from the search either.
+                try site.requireToken(#"hunter2 "of" wolves"#)
+                try await site.plan()
+                // The step does see it, and its output is kept, without it.
+                try await site.run("run plan.json --input-file secrets --verbose --output json", exits: status)
+                    .says("token: •••").omits("hunter2")
+                try await site.run("report --output json").omits("hunter2")
                 #expect(!site.scratch.lines("serviced.ps").isEmpty)
-                #expect(try Self.leaks(site) == [])
+                #expect(try site.scratch.files(holding: "hunter2") == ["secrets"])
+            }
+        }
+    }
+
+    /// Secrets of the operator's own: a key's passphrase, typed on a terminal, and the password that sudo asks for.
+    @Suite(.enabled(if: hasAccounts, "needs root, sudo and mount namespaces")) struct PasswordTests {
+        private static let password = "hunter2 of wolves"
+        private static let account = "evenkeel-ops"
+
+        /// Lets the real sudo of this machine know an account that only sshd's own view of the machine has.
+        private static func accounts(_ scratch: Scratch) -> String {
+            """
+            for file in passwd shadow sudoers; do cp -p /etc/$file \(scratch.folder)/$file; done
+            echo '\(account):x:4242:4242::\(scratch.folder):/bin/sh' >>\(scratch.folder)/passwd
+            echo "\(account):$(openssl passwd -6 '\(password)'):19000:0:99999:7:::" >>\(scratch.folder)/shadow
+            echo '\(account) ALL=(ALL) ALL' >>\(scratch.folder)/sudoers
+            for file in passwd shadow sudoers; do mount --bind \(scratch.folder)/$file /etc/$file; done
+            """
+        }
+
+        /// Types the passphrase once it is asked for; what the terminal shows is in `screen`.
+        private static let typing = """
+            mkfifo typed
+            script -qefc "$0 $COMMAND" screen <typed >/dev/null 2>&1 &
+            exec 9>typed
+            tries=0
+            until grep -q 'not shown: ' screen 2>/dev/null; do
+                tries=$((tries + 1))
+                test $tries -lt 600 || { echo "nobody was asked" >&2; kill $!; exit 99; }
+                sleep 0.05
+            done
+            cat phrase >&9
+            wait $!
+            code=$?
+            rm -f typed
+            exit $code
+            """
+
+        /// Runs the plan with this password in its file, and answers what the terminal shows.
+        private func screen(password: String, options: String, exits code: Int32, _ site: Site) async throws -> String {
+            try site.scratch.write("\(password)\n", to: "password", mode: 0o600)
+            let run = try await site.tool.shell("COMMAND='run plan.json --verbose \(options)'\n" + Self.typing)
+            run.ends(.exited(code)).omits("hunter2", "correct horse")
+            #expect(try site.scratch.files(holding: "hunter2") == ["password"])
+            #expect(try site.scratch.files(holding: "correct horse") == ["phrase"])
+            return try site.scratch.text("screen")
+        }
+
+        @Test func `a wrong password stops the run early, and no password or passphrase ever shows`() async throws {
+            let script = "echo \"step as $(id -un)\"\n\(listing)\n\(Site.counting)"
+            try await Site.with(script: script, machine: Self.accounts) { site in
+                // Whoever types must not have it in his arguments either.
+                try site.scratch.write("correct horse battery\n", to: "phrase")
+                try await site.shell(#"ssh-keygen -q -p -P '' -N "$(cat phrase)" -f client_key"#)
+                try site.scratch.replace("user: \(NSUserName())", with: "user: \(Self.account)", in: "evenkeel.yaml")
+                try site.scratch.replace("none}", with: "sudo, sudoPasswordFile: password}", in: "evenkeel.yaml")
+                try site.scratch.replace("    check: grep", with: "    become: true\n    check: grep", in: "count.yaml")
+                try site.scratch.write("\(Self.password)\n", to: "password", mode: 0o600)
+                try await site.plan()
+
+                let refused = try await screen(password: "hunter2 of sheep", options: "", exits: 1, site)
+                #expect(refused.contains("cannot become root"), "\(refused)")
+                await site.expectServiced([])
+                try site.scratch.remove("screen")
+
+                let done = try await screen(password: Self.password, options: "--output json", exits: 0, site)
+                #expect(done.contains("step as root"), "\(done)")
+                await site.expectServiced()
+                #expect(site.scratch.lines("serviced.ps").contains { $0.contains("sudo") })
+                try await site.run("report --output json").omits("hunter2", "correct horse")
             }
         }
     }

@@ -1,182 +1,137 @@
 import Foundation
+import Practice
 import Testing
 
 extension Processes {
     /// A run seen and steered from a second terminal, and taken up again.
-    @Suite(.serialized) struct SteerRunTests {
-        /// A step that waits until the gate opens, so that a second terminal finds the run at work.
-        private static let waiting = #"""
-            cd "$(dirname "$SERVICED")"
-            test -e open || read -r line < gate
-            echo "$NODE" >> "$SERVICED"
-            """#
-
-        struct Status: Decodable {
-            struct Node: Decodable {
-                var node: String
-                var phase: String
-                var cordoned: Bool
-                var explanation: String
-            }
-
-            var run: String
-            var state: String
-            var process: Int?
-            var plan: String
-            var startedBy: String
-            var nodes: [Node]
-            var next: String?
-        }
-
-        private static func status(_ site: Site) async throws -> (Status, Tool.End) {
-            let result = try await site.tool.run(["status", "--output", "json"])
-            return (try JSONDecoder().decode(Status.self, from: Data(result.output.utf8)), result.status)
-        }
-
-        @Test func `another terminal sees a run at work, pauses it, and resume goes on`() async throws {
-            try await Site.with(script: Self.waiting) { site in
-                try await site.plan()
-                let gate = try Gate(site.scratch)
-                var seen: Status?
-                var paused: Tool.Result?
-                let first = try await site.tool.run(["run", "plan.json"]) { line in
-                    if seen == nil, line.contains("drained") {
-                        seen = try await Self.status(site).0
-                        paused = try await site.tool.run(["pause"])
-                        try gate.open()
-                    }
-                    return false
+    struct SteerRunTests {
+        @Test func `another terminal sees a run at work, cannot take it up, and pauses it`() async throws {
+            try await Site.planned(script: Site.waiting) { site in
+                let first = try await site.whileStepWaits(exits: 130) { _ in
+                    try await site.run("run plan.json --quiet", exits: 1).says("at work already")
+                    let seen = try await site.status()
+                    #expect(seen.at("state") == "running" && seen.at("plan").string?.count == 64)
+                    #expect(seen.at("startedBy").string?.hasPrefix("ops@") == true)
+                    let busy = seen.at("nodes").items.filter { $0.at("phase") == "servicing" }
+                    #expect(busy.contains { $0.at("cordoned") == true })
+                    #expect(seen.at("nodes.explanation").strings.map(\.isEmpty) == [false, false, false, false])
+                    try await site.run("pause")
                 }
-                #expect(first.status == .exited(130), "\(first.errors)")
-                #expect(first.errors.contains("evenkeel resume"))
-                #expect(paused?.status == .exited(0))
-                #expect(seen?.state == "running")
-                #expect(seen?.startedBy.hasPrefix("ops@") == true)
-                #expect(seen?.plan.count == 64)
-                #expect(seen?.nodes.count == 4)
-                #expect(seen?.nodes.contains { $0.phase == "servicing" && $0.cordoned } == true)
-                #expect(seen?.nodes.allSatisfy { !$0.explanation.isEmpty } == true)
-                let (after, code) = try await Self.status(site)
-                #expect(after.state == "paused")
-                #expect(after.process == nil)
-                #expect(after.next == "evenkeel resume")
-                #expect(code == .exited(4))
-                let resumed = try await site.tool.run(["resume"])
-                #expect(resumed.status == .exited(0), "\(resumed.errors)")
-                await site.expectDoneOnce()
-                #expect(try await Self.status(site).0.state == "finished")
+                first.says("evenkeel resume")
+                let after = try await site.run("status --output json", exits: 4).json
+                #expect(after.at("state") == "paused" && after.at("process").isNull)
+                #expect(after.at("next") == "evenkeel resume")
+                try await site.finish()
+                #expect(try await site.status().at("state") == "finished")
             }
         }
 
-        @Test func `another plan is refused while a run has not ended, and abort makes room for it`() async throws {
-            try await Site.with(script: "exit 3") { site in
-                try await site.plan()
-                #expect(try await site.tool.run(["run", "plan.json", "--quiet"]).status == .exited(4))
-                try await site.plan("--max-out", "2")
-                let refused = try await site.tool.run(["run", "plan.json"])
-                #expect(refused.status == .exited(1))
-                #expect(refused.errors.contains("evenkeel resume"), "\(refused.errors)")
-                let aborted = try await site.tool.run(["abort"])
-                #expect(aborted.status == .exited(4), "\(aborted.errors)")
-                let left = await site.cordoned()
-                #expect(left.count == 1)
-                #expect(aborted.output.contains("\(left.first ?? "?") stays cordoned"), "\(aborted.output)")
-                #expect(aborted.output.contains("has no undo"), "\(aborted.output)")
-                let again = try await site.tool.run(["abort"])
-                #expect(again.status == .exited(1))
-                #expect(again.errors.contains("was aborted"))
+        @Test func `a second Ctrl-C stops after the present step, and resume goes on behind it`() async throws {
+            try await Site.planned(script: Site.waiting) { site in
+                let gate = try Gate(site.scratch)
+                var cues = ["drained", "Ctrl-C again", "present step"]
+                let first = try await site.follow("run plan.json", exits: 130) { line in
+                    guard let cue = cues.first, line.contains(cue) else { return }
+                    cues.removeFirst()
+                    guard !cues.isEmpty else { return try gate.open() }
+                    kill(pid_t(try #require(try await site.status().at("process").integer)), SIGINT)
+                }
+                first.says("interrupted again: each node stops")
+                #expect(cues.isEmpty && site.serviced.count == 1)
+                try await site.finish()
+            }
+        }
+
+        // MARK: Abort
+
+        @Test func `a halted run keeps other plans out, and its abort leaves a node to give back`() async throws {
+            try await Site.planned(script: "exit 3") { site in
+                try site.scratch.copy("evenkeel.yaml", to: "prod.yaml")
+                try await site.run("run plan.json --quiet --config prod.yaml", exits: 4)
+                try await site.plan("--max-out 2")
+                // The refused run does not change how the last one goes on.
+                let wayOn = "evenkeel resume --config prod.yaml"
+                try await site.run("run plan.json --pace wave", exits: 1).says("`\(wayOn)`")
+                #expect(try await site.status().at("next").string == wayOn)
+
+                let aborted = try await site.run("abort", exits: 4)
+                let node = try #require(await site.cordoned().first)
+                #expect(await site.cordoned() == [node])
+                aborted.prints("\(node) stays cordoned", "has no undo")
+                try await site.run("abort", exits: 1).says("was aborted")
+
+                let before = try await site.status()
+                #expect(before.at("nodes").items.first { $0.at("cordoned") == true }?.at("node").string == node)
+                try await site.run("uncordon \(node) --owner \(before.at("run").string ?? "")")
+                let after = try await site.status()
+                #expect(after.at("state") == "aborted" && after.at("nodes.cordoned").items.allSatisfy { $0 == false })
+                try await site.run("history show \(node)").prints("\(node): uncordoned")
             }
         }
 
         @Test func `an abort does not call a node cordoned that somebody has uncordoned by hand`() async throws {
-            try await Site.with(script: "exit 3") { site in
-                try await site.plan()
-                #expect(try await site.tool.run(["run", "plan.json", "--quiet"]).status == .exited(4))
+            try await Site.planned(script: "exit 3") { site in
+                try await site.run("run plan.json --quiet", exits: 4)
                 let node = try #require(await site.cordoned().first)
                 await site.cordon(node, false)
-                let aborted = try await site.tool.run(["abort"])
-                #expect(aborted.status == .exited(0), "\(aborted.errors)")
-                #expect(!aborted.output.contains("stays cordoned"), "\(aborted.output)")
-                #expect(aborted.errors.contains("\(node) is not cordoned any more"), "\(aborted.errors)")
-            }
-        }
-
-        @Test func `a node that is given back after an abort no longer counts as cordoned`() async throws {
-            try await Site.with(script: "exit 3") { site in
-                try await site.plan()
-                #expect(try await site.tool.run(["run", "plan.json", "--quiet"]).status == .exited(4))
-                #expect(try await site.tool.run(["abort"]).status == .exited(4))
-                let before = try await Self.status(site).0
-                let node = try #require(before.nodes.first(where: \.cordoned)?.node)
-                let back = try await site.tool.run(["uncordon", node, "--owner", before.run])
-                #expect(back.status == .exited(0), "\(back.errors)")
-                let after = try await Self.status(site).0
-                #expect(after.state == "aborted")
-                #expect(after.nodes.allSatisfy { !$0.cordoned })
-                let story = try await site.tool.run(["history", "show", node])
-                #expect(story.output.contains("\(node): uncordoned"), "\(story.output)")
-            }
-        }
-
-        @Test func `a refused run does not change how the last one goes on`() async throws {
-            try await Site.with(script: "exit 3") { site in
-                try await site.plan()
-                try site.scratch.write(try site.scratch.text("evenkeel.yaml"), to: "prod.yaml")
-                let halted = try await site.tool.run(["run", "plan.json", "--quiet", "--config", "prod.yaml"])
-                #expect(halted.status == .exited(4), "\(halted.errors)")
-                try await site.plan("--max-out", "2")
-                let refused = try await site.tool.run(["run", "plan.json", "--pace", "wave"])
-                #expect(refused.status == .exited(1), "\(refused.errors)")
-                let wayOn = "evenkeel resume --config prod.yaml"
-                #expect(refused.errors.contains("`\(wayOn)`"), "\(refused.errors)")
-                #expect(try await Self.status(site).0.next == wayOn)
+                let aborted = try await site.run("abort").says("\(node) is not cordoned any more")
+                #expect(!aborted.output.contains("stays cordoned"), aborted.transcript)
             }
         }
 
         @Test func `an abort gives back what was drained but not begun`() async throws {
-            try await Site.with { site in
-                await site.cordon(Site.bystander)
-                try await site.plan()
-                let killed = try await site.tool.run(["run", "plan.json", "--verbose"]) { $0.contains(" leaves") }
-                #expect(killed.status == .signaled(9))
-                #expect(try await Self.status(site).0.state == "brokenOff")
-                let aborted = try await site.tool.run(["abort", "--output", "json"])
-                #expect(aborted.status == .exited(0), "\(aborted.errors)")
+            try await Site.planned(isBystanderCordoned: true) { site in
+                try await site.kill("run plan.json --verbose", at: " leaves")
+                #expect(try await site.status().at("state") == "brokenOff")
+                try await site.run("abort --output json")
                 #expect(await site.cordoned() == [Site.bystander])
                 #expect(site.serviced.isEmpty)
-                #expect(try await Self.status(site).0.state == "aborted")
+                #expect(try await site.status().at("state") == "aborted")
             }
         }
 
-        @Test func `history lists the runs and tells a node's story`() async throws {
-            try await Site.with { site in
-                try await site.plan()
-                #expect(try await site.tool.run(["run", "plan.json", "--quiet"]).status == .exited(0))
-                let list = try await site.tool.run(["history"])
-                #expect(list.status == .exited(0), "\(list.errors)")
-                #expect(list.output.contains("finished") && list.output.contains("4 of 4"), "\(list.output)")
-                let story = try await site.tool.run(["history", "show", "worker-1"])
-                for text in ["started by ops@", "worker-1: cordoned", "worker-1: uncordoned", "now: done", "plan "] {
-                    #expect(story.output.contains(text), "\(story.output)")
-                }
-                #expect(!story.output.contains("worker-2:"), "\(story.output)")
-                let run = try await Self.status(site).0.run
-                let whole = try await site.tool.run(["history", "show", run, "--output", "json"])
-                #expect(whole.output.contains("worker-2: cordoned"), "\(whole.output)")
-                let stranger = try await site.tool.run(["history", "show", "nobody"])
-                #expect(stranger.status == .exited(1))
-                #expect(stranger.errorLines.count == 1)
+        // MARK: A step that hangs, which a person ends by typing what the screen says and nothing else
+
+        /// Twelve nodes, on one of which the step hangs until the file `repaired` is there.
+        private func withHangingNode(_ body: (Site) async throws -> Void) async throws {
+            let script = #"""
+                while [ "$NODE" = worker-3 ] && ! test -e "$(dirname "$SERVICED")/repaired"; do echo still waiting; sleep 1; done
+                echo "$NODE" >> "$SERVICED"
+                """#
+            let more = (5...12).map { PracticeObject.node(name: "extra-\($0)", zone: "b", address: "127.0.78.\($0)") }
+            try await Site.with(script: script, timeout: "10m", cluster: Site.cluster().adding(more), machines: 12) {
+                site in
+                try await site.plan("--max-out 3")
+                try await body(site)
             }
         }
 
-        @Test func `what needs a run says so where there is none`() async throws {
-            try await Site.with { site in
-                for command in [["resume"], ["abort"], ["pause"], ["status"], ["history"]] {
-                    let result = try await site.tool.run(command)
-                    #expect(result.status == .exited(1), "\(command)")
-                    #expect(result.errorLines.count == 1, "\(result.errors)")
-                    #expect(result.errors.contains("no run"), "\(result.errors)")
+        @Test func `of twelve nodes one hangs: one command ends its step, and the others are done`() async throws {
+            try await withHangingNode { site in
+                try await site.meddle(with: "run plan.json", at: "`evenkeel skip worker-3`", exits: 4) { line in
+                    #expect(line.contains("worker-3: ") && line.contains("still waiting"), "\(line)")
+                    try await site.run("skip worker-3")
                 }
+                #expect(site.serviced.count == 11)
+                #expect(await site.cordoned() == ["worker-3"])
+                try site.scratch.write("", to: "repaired")
+                try await site.run("resume")
+                await site.expectServiced(((5...12).map { "extra-\($0)" } + Site.workers).sorted())
+            }
+        }
+
+        @Test func `who pauses a run that hangs is told what it waits for, and how to end that`() async throws {
+            try await withHangingNode { site in
+                var isPaused = false
+                try await site.follow("run plan.json", exits: 130) { line in
+                    guard !isPaused, line.contains("worker-3: ") else { return }
+                    guard try await site.status().text.contains("still waiting") else { return }
+                    isPaused = true
+                    try await site.run("pause")
+                        .prints("waits for worker-3: \u{201C}count\u{201D} has run for", "evenkeel skip worker-3\n")
+                    try await site.run("skip worker-3")
+                }
+                #expect(await site.cordoned() == ["worker-3"])
             }
         }
     }

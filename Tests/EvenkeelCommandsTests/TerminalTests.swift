@@ -4,18 +4,12 @@ import Testing
 
 extension Processes {
     /// The screens on a real terminal, which tmux plays.
-    @Suite(.serialized, .enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil))
+    @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil))
     struct TerminalTests {
         @Test(arguments: [80, 100, 200])
-        func `the screens of plan, run, status and report fit, and a run leaves only its lines behind`(
-            width: Int
-        ) async throws {
+        func `plan, run, status and report fit the screen, and a run leaves only its lines`(width: Int) async throws {
             try await Site.with { site in
-                let plan = try await Self.show(
-                    "plan maintenance --playbook count.yaml --selector 'role!=bystander' --save plan.json",
-                    width,
-                    site
-                )
+                let plan = try await Self.show("plan maintenance \(Site.selection) --save plan.json", width, site)
                 #expect(plan.first?.hasPrefix("OK  All 4 selected nodes can be maintained.") == true, "\(plan)")
                 let run = try await Self.show("run plan.json", width, site)
                 #expect(run.contains { $0.contains("back in service") })
@@ -37,8 +31,7 @@ extension Processes {
                 screen capture-pane -p -J | sed 's/ *$//' > unwrapped
                 screen kill-server
                 """#
-            let result = try await site.tool.shell(script)
-            try #require(result.status == .exited(0), "\(result.errors)")
+            try await site.shell(script)
             // A terminal breaks what is too long for it.
             #expect(try site.scratch.text("screen") == site.scratch.text("unwrapped"), "\(width) columns: \(command)")
             return site.scratch.lines("screen")

@@ -10,14 +10,10 @@ struct EtcdMembers: Sendable {
     static let addresses = (1...3).map { "127.0.79.\($0)" }
 
     let scratch: Scratch
-    private var tool: Tool { Tool(folder: scratch.folder) }
 
     /// Runs `body` beside them, with settings for the logins in the folder.
     static func with(_ scratch: Scratch, _ body: (EtcdMembers) async throws -> Void) async throws {
-        try FileManager.default.createDirectory(atPath: scratch.path("bin"), withIntermediateDirectories: true)
-        try scratch.write(localMember, to: "bin/curl")
-        let result = try await Tool(folder: scratch.folder).shell("chmod 755 bin/curl")
-        try #require(result.status == .exited(0))
+        try scratch.write(localMember, to: "bin/curl", mode: 0o755)
         // On its own machine each member is at 127.0.0.1.
         let session = try MachineIdentity.forcedCommand(for: addresses, in: scratch.folder)
         let rules = addresses.map { address in
@@ -85,16 +81,12 @@ struct EtcdMembers: Sendable {
 
     /// The machine of this member is gone, and the others have noticed.
     func kill(_ number: Int) async throws {
-        let result = try await tool.shell("kill -9 $(cat member-\(number)); \(Self.waitForLeader)")
-        try #require(result.status == .exited(0), "\(result.errors)")
+        try await scratch.shell("kill -9 $(cat member-\(number)); \(Self.waitForLeader)")
     }
 
     /// The members' names, as the first one knows them.
     func names() async throws -> [String] {
         let list = "curl --silent --data '{}' http://127.0.79.1:2379/v3/cluster/member/list"
-        let result = try await tool.shell(
-            "\(list) | tr '{' '\\n' | sed -n 's/.*\"name\":\"\\([^\"]*\\)\".*/\\1/p' | sort"
-        )
-        return result.output.split(separator: "\n").map(String.init)
+        return try await scratch.shell(list).json.at("members.name").strings.sorted()
     }
 }

@@ -6,6 +6,7 @@ import Testing
 ///
 /// A small library does it that is loaded before the C library. The program's own children are left alone.
 struct KillSwitch {
+    private static let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
     private let library: String
 
     private static let source = #"""
@@ -36,8 +37,7 @@ struct KillSwitch {
     init(_ scratch: Scratch) async throws {
         library = scratch.path("kill.so")
         try scratch.write(Self.source, to: "kill.c")
-        let words = ["-shared", "-fPIC", "-o", library, scratch.path("kill.c"), "-ldl"]
-        try #require(try await Tool(folder: scratch.folder).succeeds("cc", words))
+        try await scratch.shell("PATH='\(Self.path)' cc -shared -fPIC -o kill.so kill.c -ldl")
     }
 
     /// What makes a program end before its effect of this number, counted from 1.

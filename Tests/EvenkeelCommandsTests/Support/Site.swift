@@ -7,17 +7,21 @@ import Testing
 /// A practice cluster behind its HTTP face, a real sshd for its machines, and the files an operator would have.
 ///
 /// The playbook adds a line with the node's name to the file `serviced`, so that everybody can count.
-struct Site: Sendable {
+struct Site: ClusterSite {
     let scratch: Scratch
     let server: PracticeServer
-
-    var tool: Tool { Tool(folder: scratch.folder) }
+    /// Where the sshd listens.
+    let port: Int
 
     static let workers = (1...4).map { "worker-\($0)" }
     /// A node that no plan here is for.
     static let bystander = "worker-5"
     /// How long a pod takes to start.
     static let startDelay: ClosedRange<Duration> = .milliseconds(20) ... .milliseconds(60)
+    /// The playbook's usual step.
+    static let counting = #"echo "$NODE" >> "$SERVICED""#
+    /// The options of a plan for the workers.
+    static let selection = "--playbook count.yaml --selector role!=bystander"
 
     /// Runs `body` beside it all.
     ///
@@ -26,7 +30,7 @@ struct Site: Sendable {
     ///   - machines: how many there are, the first at 127.0.78.1.
     ///   - machine: shell lines that change the machine which sshd sees, and no other one.
     static func with(
-        script: String = #"echo "$NODE" >> "$SERVICED""#,
+        script: String = counting,
         timeout: String = "30s",
         cluster: PracticeCluster = Site.cluster(),
         machines: Int = workers.count,
@@ -36,14 +40,26 @@ struct Site: Sendable {
         try await Scratch.with { scratch in
             let addresses = (1...machines).map { "127.0.78.\($0)" }
             try await SSHServer.with(scratch, addresses: addresses, machine: machine?(scratch)) { sshd in
-                let site = Site(scratch: scratch, server: PracticeServer(cluster: cluster))
-                try await withThrowingTaskGroup(of: Void.self) { group in
-                    defer { group.cancelAll() }
-                    group.addTask { try await site.server.run() }
-                    try await site.writeFiles(port: sshd.port, script: script, timeout: timeout)
-                    try await body(site)
-                }
+                let site = Site(scratch: scratch, server: PracticeServer(cluster: cluster), port: sshd.port)
+                try site.writeFiles(script: script, timeout: timeout)
+                try await site.serve(body)
             }
+        }
+    }
+
+    /// The same, with a plan for the maintenance of the workers in `plan.json`.
+    ///
+    /// - Parameter isBystanderCordoned: whether somebody else has cordoned that node before.
+    static func planned(
+        script: String = counting,
+        cluster: PracticeCluster = Site.cluster(),
+        isBystanderCordoned: Bool = false,
+        _ body: (Site) async throws -> Void
+    ) async throws {
+        try await with(script: script, cluster: cluster) { site in
+            if isBystanderCordoned { await site.cordon(bystander) }
+            try await site.plan()
+            try await body(site)
         }
     }
 
@@ -82,17 +98,15 @@ struct Site: Sendable {
 
     static var now: Instant { Instant(milliseconds: Int64(Date().timeIntervalSince1970 * 1000)) }
 
-    private func writeFiles(port: Int, script: String, timeout: String) async throws {
-        try scratch.write(try await server.kubeconfig(), to: "kubeconfig")
-        try scratch.write(
-            """
-            cluster: practice
-            kubernetes: {kubeconfig: kubeconfig}
-            ssh: {user: \(NSUserName()), port: \(port), identity: client_key, knownHosts: known_hosts, become: none}
+    /// One pod that may run only on two nodes that are served, so that it has to move.
+    static var solo: PracticeObject {
+        let pod = PracticePod(spec: ["nodeSelector": ["topology.kubernetes.io/zone": "a"]])
+        return .deployment("shop", "solo", replicas: 1, pod: pod)
+    }
 
-            """,
-            to: "evenkeel.yaml"
-        )
+    private func writeFiles(script: String, timeout: String) throws {
+        let login = "user: \(NSUserName()), port: \(port), identity: client_key, knownHosts: known_hosts, become: none"
+        try configure("cluster: practice\nkubernetes: {kubeconfig: kubeconfig}\nssh: {\(login)}")
         let lines = script.split(separator: "\n").map { "      \($0)" }.joined(separator: "\n")
         try scratch.write(
             """
@@ -111,59 +125,62 @@ struct Site: Sendable {
         )
     }
 
-    /// Plans the service of every node into `plan.json`.
-    func plan(_ options: String...) async throws {
-        let result = try await tool.run(
-            ["plan", "maintenance", "--playbook", "count.yaml", "--selector", "role!=bystander", "--output", "json"]
-                + options
-        )
-        try #require(result.status == .exited(0), "\(result.errors)")
-        try scratch.write(result.output, to: "plan.json")
+    /// Plans the maintenance of the workers into `plan.json`.
+    func plan(_ options: String = "") async throws { try await savePlan("maintenance \(Self.selection) \(options)") }
+
+    /// Gives the playbook the secret input `TOKEN`, and writes its value to the file `secrets`.
+    func requireToken(_ value: String) throws {
+        try scratch.replace("inputs:\n", with: "inputs:\n  TOKEN: {secret: true, required: true}\n", in: "count.yaml")
+        try scratch.write("TOKEN=\(value)\n", to: "secrets", mode: 0o600)
+    }
+
+    /// All nodes are this machine here, and the files that are brought to them lie in this user's login folder.
+    func removeStagedFiles() {
+        for node in Self.workers {
+            try? FileManager.default.removeItem(atPath: "\(NSHomeDirectory())/.evenkeel/\(node)")
+        }
     }
 
     // MARK: What came of it
 
-    /// The nodes that were serviced, one entry for each time.
-    var serviced: [String] { scratch.lines("serviced") }
+    /// The nodes that were serviced, one entry for each time, sorted.
+    var serviced: [String] { scratch.lines("serviced").sorted() }
 
-    /// Nodes that the scheduler may not use at present.
-    func cordoned() async -> [String] {
-        await server.withCluster { cluster in
-            cluster.objects(.node).filter { $0.object["spec"]?["unschedulable"]?.bool == true }.map(\.key.name).sorted()
-        }
+    func waitForFirstService() async throws {
+        while serviced.isEmpty { try await Task.sleep(for: .milliseconds(20)) }
     }
 
-    /// The Deployments' pods that the API agreed to evict, one entry for each time. Their names are never used again, so
-    /// that each stands for one UID.
-    func evictions() async -> [String] {
-        await server.withCluster { cluster in
-            cluster.auditLog
-                .filter {
-                    $0.method == "POST" && $0.path.contains("/namespaces/shop/") && $0.path.contains("/eviction")
-                        && $0.status == 201
-                }
-                .map(\.path)
-        }
+    /// What `evenkeel status` knows.
+    func status(_ options: String = "") async throws -> JSONValue {
+        try await run("status --output json \(options)", exits: nil).json
     }
 
-    func cordon(_ node: String, _ isCordoned: Bool = true) async {
-        await server.withCluster { cluster in
-            _ = cluster.handle(
-                PracticeRequest(
-                    method: "PATCH",
-                    target: "/api/v1/nodes/\(node)",
-                    headers: [("Content-Type", "application/merge-patch+json")],
-                    json: ["spec": ["unschedulable": .bool(isCordoned)]]
-                ),
-                now: cluster.now
-            )
-        }
+    /// These nodes were serviced once, and none is cordoned.
+    func expectServiced(_ nodes: [String] = workers, sourceLocation: SourceLocation = #_sourceLocation) async {
+        #expect(serviced == nodes, sourceLocation: sourceLocation)
+        #expect(await cordoned() == [], sourceLocation: sourceLocation)
     }
-    /// As if the lease of a machine that is gone had run out.
-    func releaseLease() async {
-        await server.withCluster { cluster in
-            let path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel"
-            _ = cluster.handle(PracticeRequest(method: "DELETE", target: path), now: cluster.now)
-        }
+
+    /// Every worker was serviced once, none is left cordoned, and no pod was asked to leave twice.
+    func expectDoneOnce(sourceLocation: SourceLocation = #_sourceLocation) async {
+        #expect(serviced == Self.workers, sourceLocation: sourceLocation)
+        #expect(await cordoned().filter { $0 != Self.bystander } == [], sourceLocation: sourceLocation)
+        // The names of the Deployments' pods are never used again, so that each stands for one UID.
+        let evictions = await writes().filter { $0.contains("/namespaces/shop/") && $0.contains("/eviction") }
+        #expect(Set(evictions).count == evictions.count, "\(evictions)", sourceLocation: sourceLocation)
+    }
+
+    /// Runs a command that has to bring the plan to its end, with everything done once.
+    @discardableResult
+    func finish(
+        _ line: String = "resume",
+        sourceLocation: SourceLocation = #_sourceLocation
+    ) async throws -> Tool.Result {
+        let result = try await run(line, sourceLocation: sourceLocation)
+        await expectDoneOnce(sourceLocation: sourceLocation)
+        return result
     }
 }
+
+/// Tests with whole processes, servers and machines: one at a time, as they share two cores with everything else.
+@Suite(.serialized, .timeLimit(.minutes(2))) enum Processes {}

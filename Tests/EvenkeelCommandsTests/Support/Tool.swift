@@ -18,6 +18,7 @@ struct Tool: Sendable {
     }
 
     struct Result: Sendable {
+        var command: String
         var status: End
         var output: String
         var errors: String
@@ -31,22 +32,21 @@ struct Tool: Sendable {
     var variables: [Environment.Key: String] = [:]
     /// Another program than the one that was built.
     var program: String?
+    /// What every command gets after its own arguments.
+    var options: [String] = []
 
     func run(_ arguments: [String], input: String = "") async throws -> Result {
         let result = try await Subprocess.run(
             try executable,
-            arguments: Arguments(arguments),
+            arguments: Arguments(arguments + options),
             environment: environment,
             workingDirectory: FilePath(folder),
             input: .string(input),
             output: .string(limit: 1 << 22),
             error: .string(limit: 1 << 22)
         )
-        return Result(
-            status: End(result.terminationStatus),
-            output: result.standardOutput,
-            errors: result.standardError
-        )
+        let (command, status) = (arguments.joined(separator: " "), End(result.terminationStatus))
+        return Result(command: command, status: status, output: result.standardOutput, errors: result.standardError)
     }
 
     /// Runs it and hands over each line of its standard error as it comes, until `kill` answers true: then it is killed.
@@ -57,7 +57,7 @@ struct Tool: Sendable {
     ) async throws -> Result {
         let result = try await Subprocess.run(
             try executable,
-            arguments: Arguments(arguments),
+            arguments: Arguments(arguments + options),
             environment: environment,
             workingDirectory: FilePath(folder),
             input: .none,
@@ -75,29 +75,13 @@ struct Tool: Sendable {
             }
             return lines
         }
-        return Result(
-            status: End(result.terminationStatus),
-            output: result.standardOutput,
-            errors: result.closureResult
-        )
+        let (command, status) = (arguments.joined(separator: " "), End(result.terminationStatus))
+        return Result(command: command, status: status, output: result.standardOutput, errors: result.closureResult)
     }
 
     /// Runs a line of shell in which `$0` is the program.
     func shell(_ script: String) async throws -> Result {
-        let result = try await Subprocess.run(
-            .path("/bin/sh"),
-            arguments: ["-c", script, try Self.path],
-            environment: environment,
-            workingDirectory: FilePath(folder),
-            input: .none,
-            output: .string(limit: 1 << 22),
-            error: .string(limit: 1 << 22)
-        )
-        return Result(
-            status: End(result.terminationStatus),
-            output: result.standardOutput,
-            errors: result.standardError
-        )
+        try await Tool(folder: folder, variables: variables, program: "/bin/sh").run(["-c", script, try Self.path])
     }
 
     private var executable: Executable { get throws { .path(FilePath(try program ?? Self.path)) } }
@@ -118,18 +102,5 @@ struct Tool: Sendable {
             "NO_COLOR": "1", "PATH": "/usr/bin:/bin", "TMPDIR": NSTemporaryDirectory(), "USER": "ops",
         ]
         return .custom(usual.merging(variables) { $1 })
-    }
-}
-
-extension Tool {
-    /// Runs another program and says whether it succeeded.
-    func succeeds(_ program: String, _ arguments: [String]) async throws -> Bool {
-        try await Subprocess.run(
-            .name(program),
-            arguments: Arguments(arguments),
-            workingDirectory: FilePath(folder),
-            output: .discarded,
-            error: .discarded
-        ).terminationStatus.isSuccess
     }
 }
