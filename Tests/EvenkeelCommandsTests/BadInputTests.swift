@@ -96,7 +96,7 @@ struct BadInputTests {
         "\(upgrade) --to soon": ["soon", "1.36.2"],
         "\(upgrade) --to 1.36.2 --through 1.35": ["--through 1.35", "1.35.6"],
         "\(upgrade) --to 1.36.2 --through 1.37.1": ["--through 1.37.1", "before"],
-        "\(upgrade) --to 1.36.2 --through 1.35.6": ["--through 1.35.6", "leads through v1.36.2"],
+        "\(upgrade) --to 1.36.2 --through 1.35.6 --through 1.35.7": ["--through 1.35.7", "is named already"],
         "\(plan) --swarm-via m1 --rebalance": ["--rebalance", "Docker Swarm", "leave it out"],
         "\(plan) --swarm-via m1 --kubeconfig k.conf": ["--swarm-via", "--kubeconfig"],
         upgrade: ["--to", "evenkeel plan upgrade --help"],

@@ -62,6 +62,11 @@ struct PlanOutputTests {
         #expect(result.prints("\"waves\" : [").says(clue).errorLines.count == 1)
     }
 
+    @Test func `a stop that no node makes is told of`() async throws {
+        let line = "plan upgrade --snapshot shop.json --to 1.36.2 --through 1.35.6"
+        try await SmallShop.with { try await $0.run(line).says("--through 1.35.6", "leads through v1.36.2") }
+    }
+
     @Test func `obstacles in the way of every node are exit code 3`() async throws {
         let line = "\(plan) shop.json --selector kubernetes.io/hostname=worker-3"
         let result = try await SmallShop.with { try await $0.run(line, exits: 3) }
