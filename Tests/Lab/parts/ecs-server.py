@@ -22,7 +22,7 @@ access = {
 ecs = boto3.client("ecs", **access)
 ec2 = boto3.client("ec2", **access)
 ecs.create_cluster(clusterName="shop")
-image = ec2.describe_images()["Images"][0]["ImageId"]
+image = next(image["ImageId"] for image in ec2.describe_images()["Images"] if image.get("Platform") != "windows")
 for instance in ec2.run_instances(ImageId=image, MinCount=3, MaxCount=3)["Instances"]:
     document = {"instanceId": instance["InstanceId"], "region": "eu-west-1", "accountId": "123456789012"}
     ecs.register_container_instance(cluster="shop", instanceIdentityDocument=json.dumps(document))
