@@ -67,6 +67,7 @@ extension Processes {
                 #expect(found.at("disks.path").strings.contains("/"))
                 #expect(lost.at("facts").isNull && lost.at("error").string?.isEmpty == false)
 
+                try await rack.run("\(rack.exec) -- true", exits: 1).says("evenkeel: 1 of 2 failed")
                 let ran = try await rack.run("\(rack.exec) --output json -- 'exit 3'", exits: 1)
                 #expect(ran.errorLines.last == "evenkeel: 2 of 2 failed")
                 #expect(try ran.json.at("node").strings == hosts)

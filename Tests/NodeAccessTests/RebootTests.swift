@@ -17,6 +17,8 @@ import Testing
         var given: @Sendable (TestNode, inout PlaybookStep) throws -> Void = { _, _ in }
         /// The boot id from which a reboot was announced before.
         var rebootedFrom: String?
+        /// False where the run is stopping, or the node was skipped.
+        var mayRetry = true
         /// What happens on the machine during a wait, by its number.
         var during: [Int: @Sendable (TestNode) throws -> Void] = [:]
         /// Scripts, the announcement with its boot id, and the reboot command, in their order.
@@ -42,6 +44,11 @@ import Testing
     private static func failed(_ failure: String, _ output: String = "") -> StepReport {
         StepReport(name: "s", outcome: .failed, output: output, failure: failure)
     }
+
+    private static let refused = failed(
+        "reboot: another program on the machine forbids it",
+        "apt 0 root 9 apt-get shutdown Packages are installed block\n"
+    )
 
     private static let stories: [Story] = [
         Story(
@@ -130,10 +137,14 @@ import Testing
             given: { node, _ in try systemd(node, says: forbidden) },
             trace: "run old",
             waits: Array(repeating: 10, count: 6) + [1],
-            report: failed(
-                "reboot: another program on the machine forbids it",
-                "apt 0 root 9 apt-get shutdown Packages are installed block\n"
-            )
+            report: refused
+        ),
+        Story(
+            testDescription: "a run that does not want the node any more waits for nobody who forbids it",
+            given: { node, _ in try systemd(node, says: forbidden) },
+            mayRetry: false,
+            trace: "run old",
+            report: refused
         ),
         Story(
             testDescription: "a machine whose systemd does not answer is told by the command reboot",
@@ -163,7 +174,10 @@ import Testing
             try node.write("", to: "trace")
             try story.given(node, &step)
             let time = LeapTime { try story.during[$0]?(node) }
-            let pass = StepPass(rebooting: { try node.write(node.text("trace") + "\($0)\n", to: "trace") })
+            let pass = StepPass(
+                rebooting: { try node.write(node.text("trace") + "\($0)\n", to: "trace") },
+                mayRetry: { story.mayRetry }
+            )
             let report = try await node.perform(
                 step,
                 time: time,

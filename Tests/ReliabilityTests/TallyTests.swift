@@ -82,6 +82,11 @@ struct TallyTests {
         #expect(rest == [unplanned])
     }
 
+    @Test func `an outage long after a planned one is unplanned from its own start on`() {
+        let timeline = HealthTimeline([step(0, 1, 1), step(12, 0, 1), step(18, 1, 1), step(50, 0, 1), step(60, 1, 1)])
+        #expect(timeline.unplannedOutages(in: span(0, 100), maintenance: [span(10, 20)]).map(\.start) == [moment(50)])
+    }
+
     @Test func `the repair of an outage that crosses a border is planned only if the whole outage is`() {
         let timeline = HealthTimeline([step(0, 1, 1), step(12, 0, 1), step(60, 1, 1)])
         let early = Tally(own: timeline, window: span(0, 15), maintenance: [span(10, 20)])

@@ -49,6 +49,15 @@ import Testing
         #expect(try SSHConfig(file: "none", surroundings(files)).host("a").port == 22)
     }
 
+    @Test(arguments: [(0o600, true), (0o644, true), (0o664, false), (0o646, false)])
+    func `a file is guarded unless its group or others may write to it`(mode: Int, isGuarded: Bool) throws {
+        let file = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString)")
+        try Data().write(to: file)
+        defer { try? FileManager.default.removeItem(at: file) }
+        try FileManager.default.setAttributes([.posixPermissions: mode], ofItemAtPath: file.path)
+        #expect(Platform.isGuarded(file.path) == isGuarded)
+    }
+
     @Test func `a file that others may write to is refused, as it may name commands`() {
         var surroundings = surroundings(["/home/ops/.ssh/config": "User one"])
         surroundings.isGuarded = { _ in false }
