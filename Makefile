@@ -32,9 +32,12 @@ setup: ## Install the Debian packages that building and testing need
 build: setup ## Build the command-line tool
 	swift build
 
+# A first build leaves out what only debuggers, editors and tests need. Where a developer's build lies, that is built upon: other
+# flags would compile everything again.
+QUICK := $(if $(wildcard .build/debug/index/store/*),,--disable-index-store -debug-info-format none -Xswiftc -Onone)
 demo: setup ## Upgrade a simulated cluster and show the report
 	@[ -x .build/debug/evenkeel ] || echo 'Building Evenkeel first: some 5 minutes on two cores, and only this once.'
-	swift build --product evenkeel
+	swift build --product evenkeel $(QUICK)
 	@rm -rf .build/demo
 	@.build/debug/evenkeel demo --state-dir .build/demo
 
