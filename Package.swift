@@ -9,13 +9,16 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
+/// Modules that a debug build optimises too, as the tests plan thousands of times. `-Xswiftc -Onone` takes that back.
+let optimised = ["ClusterModel", "Planning"]
+
 /// A room of the house: lower ones know nothing of higher ones.
 func room(_ name: String, _ dependencies: [Target.Dependency] = [], embedded: [String] = []) -> Target {
     .target(
         name: name,
         dependencies: dependencies,
         resources: embedded.map { .embedInCode($0) },
-        swiftSettings: strict
+        swiftSettings: strict + (optimised.contains(name) ? [.unsafeFlags(["-O"], .when(configuration: .debug))] : [])
     )
 }
 
