@@ -3,8 +3,6 @@ import Testing
 
 extension Processes {
     /// An order that comes with packages and images, at a site that cannot fetch any.
-    ///
-    /// Not beside other tests that bring files to nodes: all these have one login folder.
     struct BundleTests {
         /// A playbook with one file for each node, and one whose path is an input. Its order is in `1.bundle`.
         private static func with(_ body: (Site) async throws -> Void) async throws {
@@ -32,7 +30,6 @@ extension Processes {
                 try site.scratch.write(playbook, to: "vendor/count.yaml")
                 for node in Site.workers { try site.scratch.write(node + "\n", to: "vendor/tools/\(node)") }
                 try site.scratch.write("packages\n", to: "vendor/packages.tar")
-                defer { site.removeStagedFiles() }
                 try await site.takeOrders()
                 let options = "--selector role!=bystander --input BUNDLE=vendor/packages.tar"
                 try await site.run("plan maintenance --playbook vendor/count.yaml \(options) --save plan.json")

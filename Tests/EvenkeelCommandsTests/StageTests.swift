@@ -23,7 +23,6 @@ extension Processes {
                 try site.scratch.write(playbook, to: "count.yaml")
                 let tool = String(repeating: "tool ", count: 100_000)
                 for node in Site.workers { try site.scratch.write(UUID().uuidString + tool, to: "bundle/\(node)") }
-                defer { site.removeStagedFiles() }
                 try await site.plan()
                 try await body(site)
             }
@@ -66,7 +65,7 @@ extension Processes {
                 }
                 await site.expectServiced([])
                 try site.scratch.move("aside", to: "bundle/worker-3")
-                site.removeStagedFiles()
+                try site.scratch.remove("login/.evenkeel")
                 try await site.meddle(with: "run plan.json", at: "worker-2: worker-2: 500.0 kB") { _ in
                     let cordoned = await site.cordoned()
                     #expect(cordoned.isEmpty)

@@ -4,7 +4,8 @@ import TestSupport
 
 extension SSHServer {
     /// Runs `body` beside an sshd that stands for the machines with these addresses. Each has the identity that a practice
-    /// cluster knows of its node.
+    /// cluster knows of its node. Sessions begin in the folder `login` of the scratch folder: the user's real login folder
+    /// is shared with every test that runs at the same time.
     ///
     /// - Parameters:
     ///   - scratch: where its keys and files lie.
@@ -21,13 +22,14 @@ extension SSHServer {
             try await SSHKeyPairs.shared.write(to: scratch.path(key))
         }
         let session = try MachineIdentity.forcedCommand(for: addresses, in: scratch.folder)
+        let login = try scratch.makeFolder("login").folder
         let isolated = machine.map { ["/usr/bin/unshare", "--mount", "/bin/sh", "-ec", "\($0)\nexec \"$@\"", "sh"] }
         try await run(
             in: URL(filePath: scratch.folder),
             addresses: addresses,
             hostKeys: ["host_key"],
             logins: "client_key.pub",
-            settings: ["Subsystem sftp internal-sftp", "ForceCommand \(session)"],
+            settings: ["Subsystem sftp internal-sftp", "ForceCommand cd \(login) && exec \(session)"],
             rules: rules,
             launcher: isolated ?? []
         ) { server in

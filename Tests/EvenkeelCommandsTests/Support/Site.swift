@@ -134,13 +134,6 @@ struct Site: ClusterSite {
         try scratch.write("TOKEN=\(value)\n", to: "secrets", mode: 0o600)
     }
 
-    /// All nodes are this machine here, and the files that are brought to them lie in this user's login folder.
-    func removeStagedFiles() {
-        for node in Self.workers {
-            try? FileManager.default.removeItem(atPath: "\(NSHomeDirectory())/.evenkeel/\(node)")
-        }
-    }
-
     // MARK: What came of it
 
     /// The nodes that were serviced, one entry for each time, sorted.
