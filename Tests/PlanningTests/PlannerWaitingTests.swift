@@ -23,6 +23,27 @@ import Testing
         #expect(plan.waves.flatMap(\.moves).allSatisfy { $0.to != $0.from })
     }
 
+    /// The first one starts on `w-2`, which has room for no second; that one could then return to `w-1` no more.
+    @Test(arguments: ["pair", "cache"])
+    func `no pod waits for its node while the one that it needs starts elsewhere`(needed: String) {
+        let cluster = Cluster.with(nodes: 2) { builder in
+            builder[node: "w-2"].allocatable.cpu = 1500
+            builder.addWorkload("pair", on: ["w-1", "w-1"], cpu: 1000) { $0.podAffinity = [term(needed, hostKey)] }
+            builder.addBudget("pair", app: "pair", .maxUnavailable(.count(2)))
+            if needed == "cache" { builder.addWorkload("cache", on: ["w-1"], cpu: 1000) }
+        }
+        let (campaign, policy) = (Campaign(purpose: .service, nodeNames: ["w-1"]), Policy())
+        let plan = campaignPlan(cluster, policy, campaign)
+        #expect(plan.waves.isEmpty && Set(plan.obstacles.map(\.node)) == ["w-1"], "\(plan.findings.map(\.message))")
+
+        let waits = cluster.pods.map { move($0.id.name, "w-1", "w-1") }
+        let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign)
+        let claims = verifier.brokenClaims(
+            of: Plan([Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: waits)], campaign, policy)
+        )
+        #expect(claims.contains(.move(shop("\(needed)-1"), .waitsNeedlessly(couldRunOn: "w-2"), wave: 1)), "\(claims)")
+    }
+
     @Test func `databases with budgets of their own wait at once, two pods of one never`() {
         let plan = plan(of: 4, maxOut: 4) {
             $0.addPinned("red", on: ["w-1", "w-2"], allowed: 2)

@@ -80,6 +80,28 @@ extension WaveState {
             back.stand(pod, on: at[pod], by: 1)
         }
         return back.rulesAgainstReturn(of: waiting.map { ($0, at[$0]) }).subtracting(relaxed).isEmpty
+            && (relaxed.contains(.affinity) || !strandsOne(of: waiting, back))
+    }
+
+    /// Whether one of the pods would start on another node, so that one which needs it could never return. The scheduler places
+    /// each pod as soon as it can, whoever waits for it.
+    ///
+    /// - Parameter back: the counts with all of them on their own nodes again.
+    private func strandsOne(of waiting: [Int], _ back: RelationCounts) -> Bool {
+        let seeking = waiting.filter { !relations.kind(of: $0).needs.isEmpty }
+        if seeking.isEmpty { return false }
+        return waiting.contains { pod in
+            if relations.kind(of: pod).anchors.isEmpty { return false }
+            let others = seeking.filter { $0 != pod }.map { ($0, at[$0]) }
+            let check = RelationCheck(pod, relations, mayBeFirst: true, loose: false, relaxed: relaxed)
+            return openPlaces(for: pod).contains { node in
+                guard check.allows(node, relations) else { return false }
+                var counts = back
+                counts.stand(pod, on: at[pod], by: -1)
+                counts.stand(pod, on: node, by: 1)
+                return counts.rulesAgainstReturn(of: others).contains(.affinity)
+            }
+        }
     }
 }
 

@@ -204,12 +204,18 @@ extension PlanVerifier.Replay {
                 var other = wave
                 other.moves[index].to = self.node(node).name
                 var trial = self
-                if trial.perform(other).isEmpty {
+                if trial.perform(other).allSatisfy({ isLonelyReturn($0, in: other) }) {
                     return .move(move.pod, .waitsNeedlessly(couldRunOn: self.node(node).name), wave: wave.number)
                 }
             }
             return nil
         }
+    }
+
+    /// A pod that waits misses one that it needs on its return. The scheduler places the needed one all the same.
+    private func isLonelyReturn(_ claim: BrokenClaim, in wave: Wave) -> Bool {
+        guard case .target(let pod, _, .affinity, _) = claim else { return false }
+        return wave.moves.contains { $0.pod == pod && $0.to == $0.from }
     }
 
     /// The first nodes that might take the pod.
