@@ -16,7 +16,9 @@ struct PracticeWavesTests {
             while let wave = try practice.nextWave() {
                 for move in wave.moves {
                     let place = practice.carryOut(move, of: wave)
-                    #expect(place == move.to, "seed \(practice.seed): \(move)")
+                    // A pod that was Pending before may take the place of one that waits for its node; the plan warns of that.
+                    let isRobbed = place == nil && move.to == move.from && practice.warnsOfPendingPods
+                    #expect(place == move.to || isRobbed, "seed \(practice.seed): \(move)")
                     moves += 1
                 }
                 practice.finish(wave)
@@ -33,6 +35,8 @@ private struct PracticeWaves {
     private var cluster: PracticeCluster
     private var random: SeededGenerator
     private var remaining: Set<String>
+    /// Of the latest plan.
+    private(set) var warnsOfPendingPods = false
 
     private static let driver = "disk.csi.example"
 
@@ -109,6 +113,7 @@ private struct PracticeWaves {
         let campaign = Campaign(purpose: .service, nodeNames: remaining.sorted())
         let plan = try situation.plan(campaign, Policy(maxOut: .count(1 + below(2))))
         #expect(try situation.claims(against: plan).isEmpty, "seed \(seed)")
+        warnsOfPendingPods = plan.findings.contains { $0.rule == .pendingPods }
         return plan.waves.first
     }
 
