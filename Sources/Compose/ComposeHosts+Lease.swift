@@ -13,7 +13,7 @@ extension ComposeHosts {
 
     package func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
         if fence.holder == holder { await noteLoss(of: holder) }
-        if let loser = fence.loser(holder) { return .heldBy(loser, renewed: nil) }
+        if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         var taken: [HostLink] = []
         // The same on all hosts, and as long as the holder has them: a host that comes back takes it over from the others.
         var since = "\(time.now)"
@@ -46,7 +46,7 @@ extension ComposeHosts {
             // A host that was away when the lease was taken does not know of it yet: the others decide.
             await noteLoss(of: holder)
         }
-        if case .lost(let other) = fence.standing(at: time.now) { throw ControlError.fenced(by: other) }
+        if case .lost(let other) = fence.state(at: time.now) { throw ControlError.fenced(by: other) }
     }
 
     /// Names the holder on a host that names nobody yet.

@@ -5,7 +5,7 @@ import Synchronization
 ///
 /// A client that never took a lease writes freely. One that did writes only while the lease is known to be its own.
 package final class Fence: Sendable {
-    package enum Standing: Hashable {
+    package enum State: Hashable {
         /// Nothing is fenced, or the lease was ours a moment ago.
         case proven
         /// It may be somebody else's by now: the server must be asked.
@@ -21,7 +21,7 @@ package final class Fence: Sendable {
         var renewed: Instant
         var proven: Instant
         /// Empty for nobody; nil while it is ours.
-        var loser: String?
+        var newHolder: String?
     }
 
     private let freshness: Duration?
@@ -31,8 +31,8 @@ package final class Fence: Sendable {
     package init(freshness: Duration? = nil) { self.freshness = freshness }
 
     /// Who has taken the lease by this client; nil where nobody has, or where it was lost since.
-    package var holder: String? { hold.withLock { $0?.loser == nil ? $0?.holder : nil } }
-    package var isLost: Bool { hold.withLock { $0?.loser != nil } }
+    package var holder: String? { hold.withLock { $0?.newHolder == nil ? $0?.holder : nil } }
+    package var isLost: Bool { hold.withLock { $0?.newHolder != nil } }
 
     /// - Parameters:
     ///   - duration: nil for a lease that never runs out.
@@ -54,7 +54,7 @@ package final class Fence: Sendable {
 
     /// - Parameter holder: empty for nobody.
     package func lost(to holder: String) {
-        hold.withLock { $0?.loser = holder }
+        hold.withLock { $0?.newHolder = holder }
     }
 
     /// A watch shows somebody's name on the lease; it may be older news than ours, so it only casts doubt.
@@ -65,14 +65,14 @@ package final class Fence: Sendable {
     }
 
     /// Who took the lease from this holder; nil where nobody did.
-    package func loser(_ holder: String) -> String? {
-        hold.withLock { $0?.holder == holder ? $0?.loser : nil }
+    package func newHolder(after holder: String) -> String? {
+        hold.withLock { $0?.holder == holder ? $0?.newHolder : nil }
     }
 
-    package func standing(at now: Instant) -> Standing {
+    package func state(at now: Instant) -> State {
         hold.withLock { hold in
             guard let hold else { return .proven }
-            if let loser = hold.loser { return .lost(to: loser) }
+            if let newHolder = hold.newHolder { return .lost(to: newHolder) }
             if let duration = hold.duration, hold.renewed + duration <= now {
                 return .expired(holder: hold.holder, duration: duration)
             }

@@ -17,7 +17,7 @@ package final class LeaseKeeper: Sendable {
         _ duration: Duration,
         in store: some LeaseStore
     ) async throws -> LeaseOutcome {
-        if let loser = fence.loser(holder) { return .heldBy(loser, renewed: nil) }
+        if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         while true {
             if let outcome = try await store.retrying({ try await take(for: holder, duration, in: store) }) {
                 return outcome
@@ -76,7 +76,7 @@ package final class LeaseKeeper: Sendable {
     /// - Throws: `ControlError` that says who has it.
     package func require(in store: some LeaseStore) async throws {
         let now = time.now
-        switch fence.standing(at: now) {
+        switch fence.state(at: now) {
         case .proven: return
         case .lost(let holder): throw ControlError.fenced(by: holder)
         case .doubtful(let holder):
@@ -87,7 +87,7 @@ package final class LeaseKeeper: Sendable {
         case .expired(let holder, let duration):
             let outcome = try await renewal.once {
                 // Somebody may have done it while this one came here.
-                if case .proven = self.fence.standing(at: self.time.now) { return .held }
+                if case .proven = self.fence.state(at: self.time.now) { return .held }
                 return try await self.acquire(for: holder, duration, in: store)
             }
             if case .heldBy(let other, _) = outcome { throw ControlError.fenced(by: other) }
