@@ -44,6 +44,23 @@ import Testing
         #expect(claims.contains(.move(shop("\(needed)-1"), .waitsNeedlessly(couldRunOn: "w-2"), wave: 1)), "\(claims)")
     }
 
+    /// `w-3` keeps the zone `b` in the count, and takes no pod.
+    @Test(arguments: [true, false])
+    func `the last pod on a cordoned node counts in a spread unless that honours taints`(honoursTaints: Bool) {
+        let cluster = Cluster.with(nodes: 3) { builder in
+            for (node, zone) in ["w-1": "b", "w-2": "a", "w-3": "b"] { builder[node: node].labels[zoneKey] = zone }
+            builder[node: "w-3"].allocatable.cpu = 1
+            builder.addWorkload("web", on: ["w-1", "w-1", "w-2"]) {
+                $0.topologySpread = [evenly("web", over: zoneKey)]
+                $0.topologySpread[0].nodeTaintsPolicy = honoursTaints ? .honor : .ignore
+            }
+            builder.addBudget("web", app: "web", .maxUnavailable(.count(1)))
+        }
+        let plan = campaignPlan(cluster, Policy(), Campaign(purpose: .service, nodeNames: ["w-1"]))
+        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        #expect(plan.nodes == (honoursTaints ? [] : ["w-1"]))
+    }
+
     @Test func `databases with budgets of their own wait at once, two pods of one never`() {
         let plan = plan(of: 4, maxOut: 4) {
             $0.addPinned("red", on: ["w-1", "w-2"], allowed: 2)

@@ -42,6 +42,11 @@ struct RelationCounts {
         add(kind(of: pod).adds.filter { !relations.tallies[$0].isSpread }, node, change)
     }
 
+    /// A pod that waits has not left its cordoned node yet. Spreads count it there, unless they leave such nodes out.
+    mutating func leaveLast(_ pod: Int, on node: Int) {
+        add(kind(of: pod).adds.filter { relations.tallies[$0].isSpread && !relations.leaving.contains($0) }, node, 1)
+    }
+
     /// A pod on its way out has ended.
     mutating func end(_ pod: Int, on node: Int) {
         if relations.kindOf[pod] == 0 { return }

@@ -40,8 +40,7 @@ extension WaveState {
         if podsWaitingForNode.isEmpty { return counts }
         for pod in pods
         where target[pod] == at[pod] && podsWaitingForNode.contains(pod) && isLastEviction(pod, among: pods) {
-            counts.wait(pod, on: at[pod], by: -1)
-            counts.stand(pod, on: at[pod], by: 1)
+            counts.leaveLast(pod, on: at[pod])
         }
         return counts
     }
