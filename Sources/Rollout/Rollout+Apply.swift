@@ -34,6 +34,7 @@ extension Rollout {
         case .nodeFailed(let node, let phase, let reason):
             nodes[node]?.failure = NodeProgress.Failure(phase: phase, reason: reason)
             nodes[node]?.enter(.failed, at: instant)
+            lostSince[node] = nil
             if hasFailedTooOften { stopping = stopping ?? "\(node): \(reason)" }
         case .relocating, .relocated, .rebalanced: balancing.apply(event, at: instant)
         case .evictionAdmitted(_, _, let uid), .evictionRefused(_, _, let uid, _, _), .podGone(_, _, let uid):

@@ -60,6 +60,16 @@ struct ReturnTests {
         #expect(reason.hasSuffix("DaemonSet kube-system/network has no Ready pod there"))
     }
 
+    @Test(arguments: [1, 2]) func `a node that is lost after its return fails, and only once`(maxFailures: Int) {
+        var machine = Machine([["a", "b"]]) { $0.maxFailures = maxFailures }.begun(.served("a"))
+        machine.nodes[0].ready = false
+        let reason = "was back in service, and has not been Ready for 1 min"
+        let failure = Event.failed(.returned, reason)
+        machine.look()
+        #expect(machine.look(after: .seconds(60)).contains(.record(failure)))
+        #expect(!machine.record(failure).contains(.record(failure)))
+    }
+
     /// A machine may be back before the cluster has noticed that it was away: its Node says what it said before.
     @Test func `a node goes back once its kubelet has reported the new boot, and not by its word from before`() {
         var report = StepReport(name: "patch", outcome: .done)
