@@ -35,6 +35,10 @@ import Testing
         try await compare(JSONDecoder().decode([ConfigCase].self, from: data))
     }
 
+    @Test func `the version is the one that the installed ssh tells`() {
+        #expect(Self.surroundings.version()?.hasPrefix("OpenSSH_") == true)
+    }
+
     @Test func `random configurations lead where ssh goes`() async throws {
         try await compare((0..<Thoroughness.cases(60, of: 1_000)).map(RandomConfig.make))
     }

@@ -33,7 +33,8 @@ enum ShellCommand {
         var status: CInt = 0
         while waitpid(id, &status, 0) < 0, errno == EINTR {}
         var bytes = [UInt8](repeating: 0, count: 1_024)
-        return String(decoding: bytes.prefix(max(pread(errors, &bytes, bytes.count, 0), 0)), as: UTF8.self)
+        let count = pread(errors, &bytes, bytes.count, 0)
+        return String(decoding: bytes.prefix(max(count, 0)), as: UTF8.self)
     }
 
     /// - Returns: the process, which has to be waited for.
