@@ -237,7 +237,10 @@ struct VirtualCampaign {
             steps.append((cluster.now + pause, .stepFinished(node: node, step: step, report: report)))
             return []
         case .record(let event): return [event]
-        case .rebalance(let mayMove): return [machine.nextRelocation(mayMove: mayMove)].compactMap(\.self)
+        case .rebalance(let mayMove):
+            if let event = machine.nextRelocation(mayMove: mayMove) { return [event] }
+            take(machine.handle(.dropped(effect), at: cluster.now))
+            return []
         case .delete, .undo, .steer, .knock, .wake, .conclude, .inherit, .evacuate, .deleteNode: return []
         }
     }
