@@ -72,7 +72,7 @@ extension Rollout {
 /// Nodes that have come back, and what they say of themselves.
 extension Rollout {
     /// So long a node that has come back may be NotReady: its agents may restart it once more.
-    private static let patienceForReturned: Duration = .seconds(60)
+    static let patienceForReturned: Duration = .seconds(60)
 
     /// Whether the node has reported since its machine came up. Until then the cluster shows what it had said before, for as
     /// long as it bears a silent kubelet.

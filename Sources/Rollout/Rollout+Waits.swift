@@ -40,8 +40,8 @@ extension Rollout {
         }
     }
 
-    /// What keeps the present wave from its start, or from its end once all its nodes are back; nil where its nodes are at
-    /// work.
+    /// What keeps the present wave from its start, or from its end: a node that is lost again, or missing pods once all
+    /// nodes are back. Nil where its nodes are at work.
     package func wait() -> Wait? {
         guard conclusion == nil, let wave, let view else { return nil }
         let began = waitingSince ?? workedAt ?? now
@@ -56,6 +56,10 @@ extension Rollout {
         guard isAdmitted else {
             return holding.map { Wait($0, since: began) }
                 ?? doubt.map { Wait("wave \(wave.number) cannot start yet: \($0)", since: began, until: proofDeadline) }
+        }
+        if let (node, since) = lostSince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
+            let limit = gaps.end(of: Self.patienceForReturned, since: since)
+            return Wait("\(node) was back in service, and is not Ready now", since: since, until: limit)
         }
         guard wave.nodes.allSatisfy({ isThrough($0) }), let short = lastingShortfall(in: view) else { return nil }
         let back = wave.nodes.compactMap { nodes[$0]?.since }.max() ?? began

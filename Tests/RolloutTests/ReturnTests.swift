@@ -66,6 +66,7 @@ struct ReturnTests {
         let reason = "was back in service, and has not been Ready for 1 min"
         let failure = Event.failed(.returned, reason)
         machine.look()
+        #expect(machine.rollout.wait()?.reason == "a was back in service, and is not Ready now")
         #expect(machine.look(after: .seconds(60)).contains(.record(failure)))
         #expect(!machine.record(failure).contains(.record(failure)))
     }
