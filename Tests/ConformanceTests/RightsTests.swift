@@ -146,15 +146,16 @@ extension Conformance {
             try await expectTraits("pretend-old")
         }
 
-        static let missing = [
-            ("verbs: [patch]", "verbs: [get]", "patch nodes"),
-            ("resources: [pods/eviction]", "resources: [pods/log]", "create pods/eviction"),
-            ("resources: [poddisruptionbudgets]", "resources: [podsecuritypolicies]", "list poddisruptionbudgets"),
-            ("resourceNames: [evenkeel]", "resourceNames: [other]", "get leases in namespace kube-system"),
+        /// A drain that has begun halts safely (4); one that cannot begin fails (1).
+        static let missing: [(String, String, String, Int32)] = [
+            ("verbs: [patch]", "verbs: [get]", "patch nodes", 4),
+            ("resources: [pods/eviction]", "resources: [pods/log]", "create pods/eviction", 4),
+            ("resources: [poddisruptionbudgets]", "resources: [podsecuritypolicies]", "list poddisruptionbudgets", 1),
+            ("resourceNames: [evenkeel]", "resourceNames: [other]", "get leases in namespace kube-system", 1),
         ]
 
         @Test(arguments: missing)
-        func `a rule that is missing is named`(rule: String, other: String, clue: String) async throws {
+        func `a rule that is missing is named`(rule: String, other: String, clue: String, status: Int32) async throws {
             let lab = try Lab.required()
             try await Scratch.with { scratch in
                 try await withRights(on: lab, { $0.replacing(rule, with: other) }) {
@@ -166,7 +167,7 @@ extension Conformance {
                         "--state-dir",
                         scratch.path("state")
                     )
-                    #expect(drain.status == 1)
+                    #expect(drain.status == status)
                     let last = drain.errors.split(separator: "\n").last ?? ""
                     #expect(last.contains("403") && last.contains(clue), "\(drain.errors)")
                     // What the drain was not allowed to undo.
