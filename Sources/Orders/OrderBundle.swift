@@ -22,7 +22,7 @@ package struct OrderBundle: Sendable {
     /// - Parameter places: where each file lies on this machine.
     /// - Throws: ``Ports/Objection`` for a file that is not the one that was signed.
     package func write(_ order: Data, _ places: [(file: OrderedFile, place: String)]) throws {
-        let unwritable = Objection("\(path): cannot be written: name another --output")
+        let unwritable = Objection("\(path): cannot be written: name another --file")
         guard let place = ChosenFile(path).place else { throw unwritable }
         let draft = place + ".part"
         guard FileManager.default.createFile(atPath: draft, contents: nil),

@@ -16,7 +16,7 @@ package struct SnapshotFile: Sendable {
     package func check() throws {
         if isStandardOutput {
             guard isatty(1) == 1 else { return }
-            throw CommandFailure("--output -: a terminal cannot show a packed file: name a file", code: .usage)
+            throw CommandFailure("--file -: a terminal cannot show a packed file: name a file", code: .usage)
         }
         var isFolder: ObjCBool = false
         if FileManager.default.fileExists(atPath: path, isDirectory: &isFolder), isFolder.boolValue {

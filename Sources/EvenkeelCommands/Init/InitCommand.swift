@@ -35,7 +35,7 @@ struct InitCommand: AsyncParsableCommand {
         try await Failures.reporting {
             if FileManager.default.fileExists(atPath: output) {
                 throw CommandFailure(
-                    "\(output): is there already, and stays as it is: rename it, or name another file with --output",
+                    "\(output): is there already, and stays as it is: rename it, or name another file with --file",
                     code: .usage
                 )
             }

@@ -31,7 +31,7 @@ struct BundleCommand: AsyncParsableCommand {
     func run() async throws {
         try await Failures.reporting {
             guard output.hasSuffix(".bundle") else {
-                throw CommandFailure("--output \(output): must end in .bundle, or the agent skips it", code: .usage)
+                throw CommandFailure("--file \(output): must end in .bundle, or the agent skips it", code: .usage)
             }
             let source = try OrderFile(file)
             let order = try source.order()
