@@ -15,9 +15,12 @@ struct PracticeWavesTests {
             var practice = PracticeWaves(seed: UInt64(1 + block + seed * Self.blocks))
             while let wave = try practice.nextWave() {
                 for move in wave.moves {
+                    let pending = practice.pods(on: nil)
                     let place = practice.carryOut(move, of: wave)
                     // A pod that was Pending before may take the place of one that waits for its node; the plan warns of that.
-                    let isRobbed = place == nil && move.to == move.from && practice.warnsOfPendingPods
+                    let isRobbed =
+                        place == nil && move.to == move.from && practice.warnsOfPendingPods
+                        && !pending.isDisjoint(with: practice.pods(on: move.to))
                     #expect(place == move.to || isRobbed, "seed \(practice.seed): \(move)")
                     moves += 1
                 }
@@ -127,6 +130,11 @@ private struct PracticeWaves {
         cluster.settle()
         let pods = cluster.objects(.pod).filter { $0.key.name.hasPrefix(app + "-") }
         return pods.count == 1 ? pods[0].object["spec", "nodeName"]?.string : nil
+    }
+
+    /// The names of the pods on a node; for nil, of those that are Pending.
+    func pods(on node: String?) -> Set<String> {
+        Set(cluster.objects(.pod).filter { $0.object["spec", "nodeName"]?.string == node }.map(\.key.name))
     }
 
     mutating func finish(_ wave: Wave) {
