@@ -83,7 +83,7 @@ extension WaveState {
     }
 
     /// Whether one of the pods would start on another node, so that one which needs it could never return. The scheduler places
-    /// each pod as soon as it can, whoever waits for it.
+    /// each pod as soon as it can, even if other pods need it where it was.
     ///
     /// - Parameter back: the counts with all of them on their own nodes again.
     private func strandsOne(of waiting: [Int], _ back: RelationCounts) -> Bool {
