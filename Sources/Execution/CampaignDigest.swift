@@ -6,7 +6,8 @@ import Rollout
 /// A run's events, brought down to what another machine needs: it grows with the nodes that are at work and with the
 /// names of those that are done, not with what they went through.
 package struct CampaignDigest: Sendable {
-    /// Waves that are over, each as `END NODE…`, where a node is `NAME,OUT,BACK,STEPS` or `NAME,-,-,REASON`.
+    /// Waves that are over, each as `END NODE…`, where a node is `NAME,OUT,BACK,STEPS` or `NAME,-,CODE,REASON`.
+    /// Older releases wrote `-` for the code.
     private(set) var past: [[String]] = []
     /// What has happened since, and what concerns nodes that are neither done nor left out.
     private(set) var present: [RecordedEvent] = []
@@ -52,7 +53,7 @@ package struct CampaignDigest: Sendable {
             case .verified: isVerified = true
             case .uncordoned where isVerified, .left where isVerified, .retired, .deleted:
                 end = "\((out ?? entry.at).milliseconds),\((openSince ?? entry.at).milliseconds),\(steps)"
-            case .skipped(_, let reason): end = "-,-,\(reason)"
+            case .skipped(_, let reason, let code): end = "-,\(code?.rawValue ?? "-"),\(reason)"
             case .nodeFailed: end = nil
             default: break
             }
@@ -112,7 +113,8 @@ extension KeptCampaign {
         -> [RecordedEvent]
     {
         guard let out = Int64(out), let back = Int64(back) else {
-            return [RecordedEvent(at: end, event: .skipped(node: node, reason: rest))]
+            let code = SkipCode(rawValue: String(back))
+            return [RecordedEvent(at: end, event: .skipped(node: node, reason: rest, code: code))]
         }
         let (first, last) = (Instant(milliseconds: out), Instant(milliseconds: back))
         var events: [(Instant, Event)] = [(first, .cordoned(node: node)), (first, .drained(node: node))]

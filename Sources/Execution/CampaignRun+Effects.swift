@@ -119,7 +119,7 @@ extension CampaignRun {
     private func cordon(_ node: String) async throws -> [Event] {
         let wasOut = rollout.nodes[node]?.isCordoned == true
         if !wasOut, let reason = try await objectionOfMachine(of: node) {
-            return [.skipped(node: node, reason: reason)]
+            return [.skipped(node: node, because: reason)]
         }
         do {
             switch try await control.cordon(node: node, owner: setup.run.id) {
@@ -131,19 +131,19 @@ extension CampaignRun {
                 if rollout.outline.returnsNodes { try? await control.keepFromScaleDown(node: node) }
                 if let wait = rollout.wordsOfWork(on: node) { report(.notice(wait)) }
                 return [.cordoned(node: node)]
-            case .gone: return [.skipped(node: node, reason: SkipReason.gone)]
+            case .gone: return [.skipped(node: node, because: .gone)]
             case .foreign where rollout.isWaived(node): return [.cordoned(node: node)]
-            case .foreign(let owner): return [.skipped(node: node, reason: SkipReason.cordoned(by: owner))]
+            case .foreign(let owner): return [.skipped(node: node, because: .cordoned(by: owner))]
             }
         } catch ControlError.denied(let reason) {
-            return [.skipped(node: node, reason: "may not be cordoned: \(reason)")]
+            return [.skipped(node: node, because: .cordonDenied(reason))]
         }
     }
 
     /// A machine that refuses the login, or is another node's, is found out before its pods leave.
     ///
     /// - Returns: nil where the node's maintenance can begin, or needs no machine.
-    private func objectionOfMachine(of node: String) async throws -> String? {
+    private func objectionOfMachine(of node: String) async throws -> SkipReason? {
         guard let job = setup.jobs[node], !job.steps.isEmpty else { return nil }
         do {
             _ = try await requireMachine(of: node, at: job.target)
@@ -166,7 +166,7 @@ extension CampaignRun {
             case .foreign(let owner) where rollout.isWaived(node):
                 return [.left(node: node, reason: "as before, by \(owner ?? "somebody else")")]
             case .foreign(let owner) where !rollout.isAborting && rollout.nodes[node]?.needsNoReturn == true:
-                return [.skipped(node: node, reason: SkipReason.cordoned(by: owner))]
+                return [.skipped(node: node, because: .cordoned(by: owner))]
             case .foreign(let owner): reason = "is cordoned by \(owner ?? "somebody else") now and is left as it is"
             }
         } catch ControlError.denied(let words) {
@@ -220,7 +220,7 @@ extension CampaignRun {
 
     private func performStep(_ step: Int, on node: String, rebootedFrom: String?) async throws -> [Event] {
         guard let job = setup.jobs[node], step < job.steps.count else {
-            return [.skipped(node: node, reason: SkipReason.gone)]
+            return [.skipped(node: node, because: .gone)]
         }
         let version = rollout.wave?.version
         let pass = pass(for: "\(version.map { "\($0)/" } ?? "")\(step)", step: step, on: node)
@@ -247,7 +247,7 @@ extension CampaignRun {
             }
             guard report.outcome != .failed else {
                 let skip = rollout.nodes[node]?.skippedBy.map(SkipReason.wanted)
-                let reason = skip.map { "\($0): step \u{201C}\(report.name)\u{201D} was ended" } ?? report.trouble
+                let reason = skip.map { "\($0.text): step \u{201C}\(report.name)\u{201D} was ended" } ?? report.trouble
                 return [
                     .stepFinished(node: node, step: step, report: report),
                     .nodeFailed(node: node, phase: .servicing, reason: reason),

@@ -7,7 +7,7 @@ import Rollout
 /// What is done on a node while it is still in service.
 extension CampaignRun {
     func prepare(_ node: String) async throws -> [Event] {
-        guard let job = setup.jobs[node] else { return [.skipped(node: node, reason: SkipReason.gone)] }
+        guard let job = setup.jobs[node] else { return [.skipped(node: node, because: .gone)] }
         tellOfPreparation()
         var reports: [StepReport] = []
         do {
@@ -16,7 +16,7 @@ extension CampaignRun {
                 let variables = job.variables(towards: version, from: rollout.view?.node(node)?.kubeletVersion)
                 if reports.isEmpty, let script = job.needed {
                     let answer = try await shell.ask(needed: script, on: job.target, variables: variables)
-                    if answer.outcome == .alreadyDone { return [.skipped(node: node, reason: SkipReason.notNeeded)] }
+                    if answer.outcome == .alreadyDone { return [.skipped(node: node, because: .notNeeded)] }
                     reports.append(answer)
                 }
                 for index in job.preparations.indices where reports.last?.outcome != .failed {

@@ -172,7 +172,7 @@ package actor CampaignRun {
         }
         for (node, reason) in setup.unreached.sorted(by: { $0.key < $1.key })
         where rollout.nodes[node]?.phase == .waiting {
-            try await note(.skipped(node: node, reason: SkipReason.unreachable(reason)))
+            try await note(.skipped(node: node, because: .unreachable(reason)))
         }
     }
 

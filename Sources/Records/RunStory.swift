@@ -71,7 +71,7 @@ package struct RunStory: Sendable {
         switch rollout.conclusion {
         case .finished: return .finished
         case .aborted: return .aborted
-        case .halted(let reason): return wasInterrupted || LastWave.isEnd(reason) ? .paused : .halted
+        case .halted: return wasInterrupted || rollout.isDoneForNow ? .paused : .halted
         case nil: break
         }
         guard process != nil else { return .brokenOff }

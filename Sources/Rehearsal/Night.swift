@@ -33,12 +33,12 @@ package struct Night: Sendable {
     /// Seconds until the last node was back; nil where not all came back.
     package var length: Double? { end == .done ? returns.last ?? 0 : nil }
 
-    init(_ number: Int, _ fleet: Fleet, _ end: Conclusion?) {
+    init(_ number: Int, _ fleet: Fleet, _ end: Conclusion?, isDoneForNow: Bool) {
         self.number = number
         self.end =
             switch end {
             case .finished: .done
-            case .halted(let reason) where LastWave.isEnd(reason): .done
+            case .halted where isDoneForNow: .done
             case .halted(let reason): .halted(reason: reason)
             case .aborted, nil: .stuck
             }

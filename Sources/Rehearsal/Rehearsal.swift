@@ -71,7 +71,10 @@ package struct Rehearsal: Sendable {
             sharing: proofs,
             on: Fleet(ground, times)
         )
-        return (Night(number, played.fleet, played.end), played.record)
+        let isDoneForNow = played.record.events.contains {
+            if case .halted(_, .lastWave) = $0.event { true } else { false }
+        }
+        return (Night(number, played.fleet, played.end, isDoneForNow: isDoneForNow), played.record)
     }
 }
 

@@ -24,7 +24,8 @@ extension LeftOut {
         var skipped: [String: String] = [:]
         for entry in events {
             switch entry.event {
-            case .skipped(let node, let reason): skipped[node] = SkipReason.leavesNothingToDo(reason) ? nil : reason
+            case .skipped(let node, let reason, let code):
+                skipped[node] = (code ?? SkipCode(legacyReason: reason)).leavesNothingToDo ? nil : reason
             case .verified(let node): skipped[node] = nil
             default: continue
             }

@@ -76,7 +76,7 @@ struct NodeStories {
         case .retired(let node), .deleted(let node): one(node) { $0.retire(at: instant) }
         case .nodeFailed(let node, let phase, _): one(node) { $0.fail(in: phase) }
         case .resumed: each { $0.resume() }
-        case .skipped(let node, _): one(node) { $0.skip(at: instant) }
+        case .skipped(let node, _, _): one(node) { $0.skip(at: instant) }
         case .evictionAdmitted(let node, _, let uid), .deletionAdmitted(let node, _, let uid, _):
             one(node) { $0.move(uid) }
         case .rebooting(let node, _, _): one(node) { $0.reboot(at: instant) }

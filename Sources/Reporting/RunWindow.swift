@@ -63,7 +63,7 @@ struct RunWindow {
     private mutating func apply(_ entry: RecordedEvent) {
         switch entry.event {
         case .finished: end(.finished, reason: nil, at: entry.at)
-        case .halted(let reason): end(interruptedFirst ? .interrupted : .halted, reason: reason, at: entry.at)
+        case .halted(let reason, _): end(interruptedFirst ? .interrupted : .halted, reason: reason, at: entry.at)
         case .aborted: end(.interrupted, reason: Report.Run.State.aborted, at: entry.at)
         case .interrupted: interruptedFirst = !failedFirst
         case .nodeFailed: failedFirst = !interruptedFirst

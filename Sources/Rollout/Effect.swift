@@ -77,8 +77,8 @@ extension Effect {
         case (.undo(let node, let step), .undone(let other, let number, _)): node == other && step == number
         case (.steer(let nodes, _, _), .steered(let others, _)): nodes == others
         case (.perform(let node, _, _), .nodeFailed(let other, _, _)), (.undo(let node, _), .left(let other, _)),
-            (.uncordon(let node), .left(let other, _)), (.perform(let node, _, _), .skipped(let other, _)),
-            (.cordon(let node), .skipped(let other, _)), (.prepare(let node), .skipped(let other, _)),
+            (.uncordon(let node), .left(let other, _)), (.perform(let node, _, _), .skipped(let other, _, _)),
+            (.cordon(let node), .skipped(let other, _, _)), (.prepare(let node), .skipped(let other, _, _)),
             (.prepare(let node), .nodeFailed(let other, _, _)),
             (.cordon(let node), .nodeFailed(let other, _, _)), (.inherit(let node, _), .nodeFailed(let other, _, _)),
             (.deleteNode(let node), .nodeFailed(let other, _, _)),

@@ -61,7 +61,8 @@ package enum Event: Hashable, Sendable, Codable {
     /// Somebody asked the run to stop.
     case interrupted
     /// Nothing is in flight any more and nothing new will start.
-    case halted(reason: String)
+    /// `code` is nil only in journals of older releases.
+    case halted(reason: String, code: HaltCode? = .other)
     case resumed
     case finished
     /// A process took the run up.
@@ -86,8 +87,8 @@ package enum Event: Hashable, Sendable, Codable {
     case gateClosed(gate: String, place: GatePlace, reason: String)
     /// The cluster is no longer as it was planned for, and the policy is to halt then.
     case drifted(reason: String)
-    /// The campaign goes on without the node.
-    case skipped(node: String, reason: String)
+    /// The campaign goes on without the node. `code` is nil only in journals of older releases.
+    case skipped(node: String, reason: String, code: SkipCode? = .other)
     /// After the last wave a pod is to move to an emptier node; so full are the nodes before that.
     case relocating(Relocation, Fullness)
     /// Its workload is whole again; `hasLeft` is false where the scheduler chose the same node.
@@ -109,7 +110,7 @@ extension Event {
             .memberRemoved(let node, _), .evacuated(let node), .measured(let node, _),
             .prepared(let node, _),
             .nodeFailed(let node, _, _), .undoing(let node, _), .undone(let node, _, _), .left(let node, _),
-            .skipped(let node, _), .skipWanted(let node, _),
+            .skipped(let node, _, _), .skipWanted(let node, _),
             .joined(let node, _), .gateOpened(_, .node(let node)), .gateClosed(_, .node(let node), _):
             node
         default: nil

@@ -45,6 +45,8 @@ package struct NodeProgress: Hashable, Sendable {
     package var changed: [Int] = []
     /// Why an abort leaves the node cordoned, or why the campaign goes on without it.
     package var remark: String?
+    /// Why the run skipped the node; nil if it did not.
+    var skipCode: SkipCode?
 
     /// What tells whether the node has reported since its machine came up.
     struct Boot: Hashable, Sendable {
@@ -72,7 +74,7 @@ package struct NodeProgress: Hashable, Sendable {
     package var needsNoReturn: Bool { isUntouched && [.admitted, .draining, .servicing].contains(phase) }
 
     /// It was passed by, since nothing could be done on its machine: `resume` tries again.
-    var isUnreached: Bool { phase == .skipped && remark.map(SkipReason.isUnreachable) == true }
+    var isUnreached: Bool { phase == .skipped && skipCode == .unreachable }
 
     /// The run has it, or may have it without knowing.
     package var mayBeOut: Bool { isCordoned || mayBeCordoned }

@@ -87,7 +87,7 @@ extension Rollout {
     func obstacleToReturn(of node: String, _ progress: NodeProgress, _ view: LiveCluster) -> String? {
         if !outline.returnsNodes, isServed(node, progress) { return "it has left service for good" }
         guard let seen = view.node(node) else { return nil }
-        if let reason = taken[node] { return reason }
+        if let reason = taken[node] { return reason.text }
         if isServed(node, progress) {
             if !seen.ready { return "its service is done, but it is not Ready" }
             guard let wantedVersion, !view.picture.satisfies(wantedVersion, on: seen) else { return nil }

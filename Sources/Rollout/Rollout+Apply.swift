@@ -22,7 +22,9 @@ extension Rollout {
         case .gateOpened(let gate, let place): open(gate, at: place)
         case .gateClosed(let gate, let place, let reason): close(gate, at: place, because: reason)
         case .drifted(let reason): stopping = stopping ?? reason
-        case .halted(let reason): conclusion = .halted(reason: reason)
+        case .halted(let reason, let code):
+            conclusion = .halted(reason: reason)
+            haltCode = code ?? HaltCode(legacyReason: reason)
         case .finished: conclusion = .finished
         case .resumed: resume(at: instant)
         case .steering(let nodes):
@@ -88,12 +90,14 @@ extension Rollout {
             let isHalfServed = nodes[node].map { $0.phase == .failed && !$0.isUntouched } ?? false
             if !isAborting, !isHalfServed { giveBack(node, at: instant) }
             nodes[node]?.remark = reason
-        case .skipped(let node, let reason):
+        case .skipped(let node, let reason, let stored):
+            let code = stored ?? SkipCode(legacyReason: reason)
             taken[node] = nil
             nodes[node] = NodeProgress()
             nodes[node]?.remark = reason
+            nodes[node]?.skipCode = code
             nodes[node]?.enter(.skipped, at: instant)
-            if !SkipReason.leavesNothingToDo(reason) { stopping = stopping ?? loss(of: node, because: reason) }
+            if !code.leavesNothingToDo { stopping = stopping ?? loss(of: node, because: reason) }
         default:
             if let node = event.node { nodes[node]?.apply(event, at: instant) }
         }
@@ -284,7 +288,7 @@ extension Rollout {
     /// It failed, or somebody else had it and may have given it back.
     private func comesAgain(_ node: String) -> Bool {
         guard let progress = nodes[node] else { return false }
-        if progress.phase == .skipped { return !SkipReason.leavesNothingToDo(progress.remark ?? "") }
+        if progress.phase == .skipped { return progress.skipCode?.leavesNothingToDo != true }
         return progress.phase == .failed
     }
 

@@ -22,7 +22,8 @@ extension Rollout {
 
     /// - Returns: nil where all nodes that the run had are still its own.
     func skipsOfTaken() -> [Effect]? {
-        taken.isEmpty ? nil : taken.sorted { $0.key < $1.key }.map { .record(.skipped(node: $0.key, reason: $0.value)) }
+        taken.isEmpty
+            ? nil : taken.sorted { $0.key < $1.key }.map { .record(.skipped(node: $0.key, because: $0.value)) }
     }
 
     /// It is cordoned, and this run did it.
@@ -55,7 +56,7 @@ extension Rollout {
         if isTouching(node) { return [] }
         if progress.reopenings == 0 { return [.cordon(node: node)] }
         let steps = outline.steps[node, default: []].count
-        return [.record(.skipped(node: node, reason: SkipReason.taken(by: nil, progress.stepsDone, of: steps)))]
+        return [.record(.skipped(node: node, because: .taken(by: nil, progress.stepsDone, of: steps)))]
     }
 
     /// Nodes that an earlier process had begun to empty go back to service while nothing proves that they may leave.

@@ -164,7 +164,7 @@ extension Rollout {
         defer { known = look }
         let isDead = isDead(node, progress, look.view)
         guard isDead || look.view.node(node) != nil else {
-            return isTouching(node) ? [] : [.record(.skipped(node: node, reason: SkipReason.gone))]
+            return isTouching(node) ? [] : [.record(.skipped(node: node, because: .gone))]
         }
         // Its pods may only run where the labels and taints are that they ask for.
         if let heir = outline.heir, !progress.isInherited { return [.inherit(node: node, heir: heir)] }

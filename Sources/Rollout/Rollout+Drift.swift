@@ -20,9 +20,9 @@ extension Rollout {
     func skips(in wave: Wave, _ view: LiveCluster) -> [Effect]? {
         let skips: [Effect] = wave.nodes.compactMap { node in
             guard let progress = nodes[node], progress.phase == .waiting, !progress.isCordoned else { return nil }
-            return reasonToSkip(node, view).map { .record(.skipped(node: node, reason: $0)) }
+            return reasonToSkip(node, view).map { .record(.skipped(node: node, because: $0)) }
         }
-        if outline.haltsOnDrift, case .record(.skipped(let node, let reason)) = skips.first {
+        if outline.haltsOnDrift, case .record(.skipped(let node, let reason, _)) = skips.first {
             return [.record(.drifted(reason: "\(node) \(reason), and the policy is to halt on drift"))]
         }
         if !skips.isEmpty { return skips }
@@ -30,7 +30,7 @@ extension Rollout {
         return isOver && inFlight.isEmpty ? [.record(.waveFinished(wave: wave.number))] : nil
     }
 
-    private func reasonToSkip(_ node: String, _ view: LiveCluster) -> String? {
+    private func reasonToSkip(_ node: String, _ view: LiveCluster) -> SkipReason? {
         guard let seen = view.node(node) else { return SkipReason.gone }
         if let wantedVersion, view.isExactly(at: wantedVersion, seen), seen.ready, !seen.unschedulable {
             return SkipReason.isThere(at: wantedVersion)

@@ -6,26 +6,16 @@ extension Rollout {
     /// Nil where the wave is one of those to be carried out.
     func end(before wave: Wave) -> [Effect]? {
         guard let last = outline.lastWave, wave.number > last, !hasBegun(wave) else { return nil }
+        let end = "wave \(last) is done, and the run was to end there"
         guard let failed = nodes.filter({ $0.value.phase == .failed }).min(by: { $0.key < $1.key }) else {
-            return [.record(.halted(reason: LastWave.reasonToEnd(after: last)))]
+            return [.record(.halted(reason: end, code: .lastWave))]
         }
-        let reason =
-            "\(LastWave.reasonToEnd(after: last)), but \(failed.key): \(failed.value.failure?.reason ?? "failed")"
+        let reason = "\(end), but \(failed.key): \(failed.value.failure?.reason ?? "failed")"
         return [.record(.halted(reason: reason))]
     }
 
     /// The run has done all that it was to do, and a later one goes on with the next wave.
     package var isDoneForNow: Bool {
-        if case .halted(let reason) = conclusion { LastWave.isEnd(reason) } else { false }
+        if case .halted = conclusion { haltCode == .lastWave } else { false }
     }
-}
-
-/// Why a run ended before the end of its plan, as the journal has it.
-package enum LastWave {
-    private static let wish = "is done, and the run was to end there"
-
-    static func reasonToEnd(after wave: Int) -> String { "wave \(wave) \(wish)" }
-
-    /// Nothing failed: a person wanted the run to end there.
-    package static func isEnd(_ reason: String) -> Bool { reason.hasSuffix(wish) }
 }

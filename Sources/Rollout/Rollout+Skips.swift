@@ -25,10 +25,10 @@ extension Rollout {
         if isTouching(node) { return [] }
         if progress.needsNoReturn {
             let reason = SkipReason.wanted(by: who)
-            return [progress.mayBeOut ? .uncordon(node: node) : .record(.skipped(node: node, reason: reason))]
+            return [progress.mayBeOut ? .uncordon(node: node) : .record(.skipped(node: node, because: reason))]
         }
         let steps = outline.steps[node, default: []].count
-        let reason = "\(SkipReason.wanted(by: who)), with \(progress.stepsDone) of \(steps.counted("step")) done"
+        let reason = "\(SkipReason.wanted(by: who).text), with \(progress.stepsDone) of \(steps.counted("step")) done"
         return [.record(.nodeFailed(node: node, phase: progress.phase, reason: reason))]
     }
 }

@@ -36,6 +36,8 @@ package struct Rollout: Sendable {
     /// Why the present wave does not start yet, as said last.
     package internal(set) var holding: String?
     package internal(set) var conclusion: Conclusion?
+    /// The code of the last halt.
+    var haltCode: HaltCode?
     /// Pods that move to emptier nodes after the last wave.
     var balancing = Balancing()
 
@@ -82,7 +84,7 @@ package struct Rollout: Sendable {
     /// Nodes that an earlier process of the run had, until it is known whose they are.
     var unclaimed: Set<String> = []
     /// Those that turned out to be somebody else's, each with what is to be said of it.
-    var taken: [String: String] = [:]
+    var taken: [String: SkipReason] = [:]
     /// Whom the run has evicted, by node.
     var departures: [String: [Departure]] = [:]
     var inFlight = InFlight()

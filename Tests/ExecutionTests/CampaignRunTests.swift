@@ -50,7 +50,9 @@ struct CampaignRunTests {
         #expect(try await rig.process().run() == .finished)
         #expect(await rig.control.writes == ["release"])
         #expect(await rig.shell.performed.isEmpty)
-        let reasons = await rig.journal.events.compactMap { if case .skipped("a", let why) = $0 { why } else { nil } }
+        let reasons = await rig.journal.events.compactMap {
+            if case .skipped("a", let why, _) = $0 { why } else { nil }
+        }
         #expect(reasons.first?.contains("given back by somebody during its maintenance") == true)
     }
 

@@ -50,7 +50,7 @@ struct ChaosTests {
         for name in voyage.waves.joined() {
             let done = state.hosts[name]?.done ?? [:]
             if state.lost.contains(name), done["patch"] == nil {
-                let isNamed = voyage.events.contains { if case .skipped(name, _) = $0 { true } else { false } }
+                let isNamed = voyage.events.contains { if case .skipped(name, _, _) = $0 { true } else { false } }
                 #expect(isNamed, "seed \(seed): nobody says what became of \(name)")
                 continue
             }

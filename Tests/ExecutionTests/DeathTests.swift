@@ -37,7 +37,7 @@ struct DeathTests {
         other.change { $0.idle = ["n001"] }
         #expect(try other.live() == .finished)
         #expect(other.state.hosts["n001"]?.done == [:])
-        #expect(other.events.contains(.skipped(node: "n001", reason: SkipReason.notNeeded)))
+        #expect(other.events.contains(.skipped(node: "n001", because: .notNeeded)))
     }
 
     @Test func `a death while pods move to emptier nodes costs nothing, and no workload loses too much`() throws {

@@ -58,10 +58,10 @@ struct RunReportTests {
     // MARK: Nobody is told that something was done that was not
 
     /// Of two nodes the second is skipped.
-    private func skipping(because reason: String = SkipReason.cordoned(by: nil)) -> Story {
+    private func skipping(because reason: SkipReason = .cordoned(by: nil)) -> Story {
         var story = Story(waves: [["w-1"], ["w-2"]], [0.2: .admission])
         story.service(from: 1)
-        story.add([44: .waveEnd, 45: .skipped(node: "w-2", reason: reason), 46: .finished])
+        story.add([44: .waveEnd, 45: .skipped(node: "w-2", because: reason), 46: .finished])
         return story
     }
 
@@ -83,9 +83,14 @@ struct RunReportTests {
     }
 
     @Test(arguments: [SkipReason.gone, SkipReason.isThere(at: Version(major: 1, minor: 36, patch: 2))])
-    func `a node that is gone, or was there already, is not missed`(reason: String) {
+    func `a node that is gone, or was there already, is not missed`(reason: SkipReason) {
         let story = skipping(because: reason)
         #expect(LeftOut.all(of: story.plan, story.events).isEmpty)
+    }
+
+    @Test func `a node whose cordon a webhook refused is left out, however the refusal ends`() {
+        let story = skipping(because: .cordonDenied("a drain is running already"))
+        #expect(LeftOut.all(of: story.plan, story.events).map(\.node) == ["w-2"])
     }
 
     // MARK: A run whose process is gone

@@ -66,7 +66,7 @@ struct CampaignRulesTests {
         machine.nodes[0].kubeletVersion = target
         var other = machine
         other.servers = ["a": target]
-        #expect(other.look() == [.record(.skipped(node: "a", reason: SkipReason.isThere(at: target)))])
+        #expect(other.look() == [.record(.skipped(node: "a", because: .isThere(at: target)))])
         machine.servers = ["a": Version(major: 1, minor: 35, patch: 2)]
         #expect(machine.look() == [.prove(wave: 1)])
         machine.admit(1)

@@ -10,12 +10,12 @@ struct LastWaveTests {
 
     @Test func `it ends once that wave is over, and a later run goes on with the next`() {
         var machine = Machine(waves) { $0.lastWave = 2 }.begun(.served() + [.waveFinished(wave: 1)])
-        #expect(machine.play(wave: 2, on: "b") == [.halt(reason)])
-        machine.record(.halted(reason: reason))
+        #expect(machine.play(wave: 2, on: "b") == [.record(.halted(reason: reason, code: .lastWave))])
+        machine.record(.halted(reason: reason, code: .lastWave))
         #expect(machine.rollout.isDoneForNow && machine.rollout.cordonedNodes.isEmpty)
         var next = Machine(waves).begun(.served() + [.waveFinished(wave: 1)])
         next.play(wave: 2, on: "b")
-        #expect(next.record(.halted(reason: reason), .resumed) == [.prove(wave: 3)])
+        #expect(next.record(.halted(reason: reason, code: .lastWave), .resumed) == [.prove(wave: 3)])
         #expect(!next.rollout.isDoneForNow)
     }
 

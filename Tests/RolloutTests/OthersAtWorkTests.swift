@@ -23,7 +23,7 @@ struct OthersAtWorkTests {
         early.nodes[0].foreignWork = ForeignWork(by: "Kim", sign: Hold.annotation, stage: .holding)
         early.nodes[0].foreignWork?.until = end
         var late = early
-        #expect(early.look(after: .seconds(59)) == [.record(.skipped(node: "a", reason: SkipReason.held(until: end)))])
+        #expect(early.look(after: .seconds(59)) == [.record(.skipped(node: "a", because: .held(until: end)))])
         #expect(late.look(after: .seconds(60)) == [.prove(wave: 1)])
     }
 
@@ -34,7 +34,7 @@ struct OthersAtWorkTests {
         #expect(machine.look(after: .seconds(901)).isEmpty, "its proof is still being made")
         return switch machine.handle(.unproven(wave: 1, reason: "web is spent")).first {
         case .record(.replanned(let reason, let waves))?: (waves, reason, false)
-        case .record(.halted(let reason))?: ([], reason, true)
+        case .record(.halted(let reason, _))?: ([], reason, true)
         default: ([], "", false)
         }
     }

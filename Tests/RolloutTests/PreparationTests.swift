@@ -24,10 +24,10 @@ struct PreparationTests {
 
     @Test func `a node on which nothing is to be done stays in service, and nobody misses it`() {
         var machine = machine()
-        machine.record(.skipped(node: "a", reason: SkipReason.notNeeded))
+        machine.record(.skipped(node: "a", because: .notNeeded))
         #expect(machine.record(prepared("b")) == [.record(.waveFinished(wave: 1))])
         #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
-        #expect(SkipReason.leavesNothingToDo(SkipReason.notNeeded))
+        #expect(SkipReason.notNeeded.code.leavesNothingToDo)
     }
 
     @Test func `a node that cannot be prepared does not hold the others up`() {
@@ -40,7 +40,7 @@ struct PreparationTests {
     @Test func `nothing goes on without the node that the others follow`() {
         var (failing, skipping) = (machine(leader: "a"), machine(leader: "a"))
         #expect(failing.record(prepared("b"), .failed(.waiting, "disk is full")) == [.halt("a: disk is full")])
-        let skip = Event.skipped(node: "a", reason: SkipReason.cordoned(by: nil))
+        let skip = Event.skipped(node: "a", because: .cordoned(by: nil))
         let words = "a, which the other nodes follow, was cordoned by somebody else meanwhile, and is left as it is"
         #expect(skipping.record(prepared("a"), prepared("b"), skip) == [.halt(words)])
     }

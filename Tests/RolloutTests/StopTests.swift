@@ -53,9 +53,9 @@ struct StopTests {
     @Test func `a node whose machine refuses the login costs the others nothing, and is named at the end`() {
         var machine = Machine([["a"], ["b"]]).begun()
         let reason = SkipReason.unreachable("login refused")
-        #expect(machine.record(.skipped(node: "a", reason: reason)) == [.record(.waveFinished(wave: 1))])
+        #expect(machine.record(.skipped(node: "a", because: reason)) == [.record(.waveFinished(wave: 1))])
         #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
-        #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: \(reason)")])
+        #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: \(reason.text)")])
     }
 
     @Test func `a run that is resumed is not given up any more`() {

@@ -118,7 +118,7 @@ struct HookRunner: Sendable {
         message.node = event.node
         switch event {
         case .waveAdmitted(let wave, _), .waveFinished(let wave): message.wave = wave
-        case .halted(let reason), .nodeFailed(_, _, let reason): message.reason = reason
+        case .halted(let reason, _), .nodeFailed(_, _, let reason): message.reason = reason
         default: break
         }
         for (moments, box) in outboxes where moments.contains(moment) { box.put(message) }

@@ -26,7 +26,7 @@ final class PlannedWaves: Sendable {
             switch event {
             case .waveAdmitted: return []
             case .waveFinished: return state.end(state.verified)
-            case .recovered(let node), .skipped(let node, _): return [event] + state.end([node])
+            case .recovered(let node), .skipped(let node, _, _): return [event] + state.end([node])
             case .nodeFailed(let node, _, _): return [event] + state.end([node])
             case .verified(let node): state.verified.insert(node)
             case .cordoned(let node): return state.begin(node) + [event]

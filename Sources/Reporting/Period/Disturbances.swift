@@ -88,7 +88,7 @@ extension RunAccount {
                 )
             case .podGone(_, _, let uid): gone[uid] = entry.at
             case .retired where isDrain: break
-            case .uncordoned(let node), .left(let node, _), .skipped(let node, _), .retired(let node),
+            case .uncordoned(let node), .left(let node, _), .skipped(let node, _, _), .retired(let node),
                 .deleted(let node):
                 returns[node] = entry.at
             // Who drains a node by hand works on it afterwards, until somebody uncordons it.

@@ -89,7 +89,7 @@ package struct RunLines {
         case .nodeFailed(let node, let phase, let reason): "\(node): FAILED while \(phase.words): \(reason)"
         case .skipWanted(let node, let who): "\(node): \(who) wants the run to continue without it"
         case .interrupted: "interrupted: nothing new starts"
-        case .halted(let reason): "halted: \(reason)"
+        case .halted(let reason, _): "halted: \(reason)"
         case .resumed: "resumed"
         case .finished: "finished"
         case .steered(let nodes, let trouble):
@@ -102,7 +102,7 @@ package struct RunLines {
         case .undone(let node, _, let report): "\(node): \(report.name): \(report.failure ?? "taken back")"
         case .left(let node, let reason): "\(node): stays cordoned: \(reason)"
         case .aborted: "aborted: the run is over"
-        case .skipped(let node, let reason): "\(node): skipped: \(reason)"
+        case .skipped(let node, let reason, _): "\(node): skipped: \(reason)"
         case .drifted(let reason): reason
         case .gateOpened(let gate, let place): "gate \u{201C}\(gate)\u{201D} is open \(Self.words(place))"
         case .gateClosed(let gate, let place, let reason):
