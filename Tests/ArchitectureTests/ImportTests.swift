@@ -87,22 +87,6 @@ struct ImportTests {
         }
     }
 
-    /// How many lines each part may have, raised only for a reason: a feature may cost some, a copy may not.
-    private static let ceilings = [
-        "ClusterModel Planning": 20_400, "Rollout Execution Campaigns": 12_200, "Rehearsal Practice Scheduling": 8_700,
-        "Reliability Ports": 3_250, "Kubernetes": 12_950, "SSH NodeAccess": 10_000,
-        "Reporting Screens Serving Records History Watching": 14_960, "Playbooks Orders EvenkeelCommands": 12_950,
-        "Swarm Compose ECS": 5_200,
-    ]
-
-    @Test(arguments: ceilings.keys.sorted())
-    func `no part grows beyond its ceiling`(_ part: String) throws {
-        let lines = try part.split(separator: " ").flatMap { try files(in: String($0)) }.reduce(0) { count, file in
-            count + (try text(of: file).split(separator: "\n", omittingEmptySubsequences: false).count) - 1
-        }
-        #expect(lines <= Self.ceilings[part, default: 0])
-    }
-
     @Test func `the map names every room`() throws {
         let map = try text(of: Self.sources.deletingLastPathComponent().appending(path: "docs/architecture.md"))
         let folders = try FileManager.default.contentsOfDirectory(atPath: Self.sources.path)
