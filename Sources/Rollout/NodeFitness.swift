@@ -58,7 +58,7 @@ extension Taint {
     /// Whoever prepares nodes takes it away once the node can work, as `node.cilium.io/agent-not-ready`.
     fileprivate var saysNotReady: Bool {
         guard effect != .preferNoSchedule else { return false }
-        let signs = ["not-ready", "notready", "uninitialized", "network-unavailable", "startup-taint"]
+        let signs = ["not-ready", "notready", "unreachable", "uninitialized", "network-unavailable", "startup-taint"]
         return key.hasPrefix("readiness.k8s.io/") || signs.contains { key.lowercased().contains($0) }
     }
 }
