@@ -39,6 +39,11 @@ package struct Node: Hashable, Sendable {
         get { facts[0].ready }
         _modify { yield &facts[0].ready }
     }
+    /// The message of the Ready condition while the node is not Ready. It does not make two nodes unequal.
+    package var notReadyMessage: String? {
+        get { facts[0].notReadyMessage.value }
+        _modify { yield &facts[0].notReadyMessage.value }
+    }
     package var allocatable: Resources {
         get { facts[0].allocatable }
         _modify { yield &facts[0].allocatable }
@@ -191,6 +196,7 @@ private struct NodeFacts: Hashable, Sendable {
     var kubeletVersion: Version?
     var bootID: String
     var machineID: String = ""
+    var notReadyMessage = Uncompared<String?>(value: nil)
     var heartbeat = Uncompared<Instant?>(value: nil)
     var address: String?
     var addresses: Set<String> = []

@@ -51,7 +51,7 @@ extension CampaignRun {
     /// Forgets what is over.
     func endWait(after event: Event) {
         if case .gateOpened(let gate, _) = event { notice.opened(gate) }
-        guard let node = event.node, setup.isWatched else { return }
+        guard let node = event.node, setup.isWatched, !event.isReadinessChange else { return }
         waits.nodes[node] = event.isAboutPod ? rollout.wait(of: node) : nil
         if event.isAboutPod { return }
         stepWaits[node] = nil

@@ -25,6 +25,7 @@ package actor CampaignRun {
 
     var rollout: Rollout
     var meter = HealthMeter()
+    private var readiness = ReadinessTracker()
     var notice = WaitNotice()
     private var signs: NodeSigns
     /// What the cluster keeps of the journal.
@@ -295,9 +296,12 @@ package actor CampaignRun {
             if knownNodes == nil { signs.begin(with: cluster) }
             knownNodes = Set(cluster.nodes.map(\.name))
             rollout.take(.observed(cluster), at: time.now)
+            for node in cluster.nodes { try await recordReadiness(of: node) }
         case .changed(let change):
-            if case .node(let node) = change { greet(node) }
             rollout.take(.changed(change), at: time.now)
+            guard case .node(let node) = change else { break }
+            greet(node)
+            try await recordReadiness(of: node)
         case .blind(let reason, let since):
             sight.end()
             rollout.take(.blind(since: since), at: time.now)
@@ -318,6 +322,12 @@ package actor CampaignRun {
         knownNodes?.insert(node.name)
         let version = node.kubeletVersion.map { " with kubelet \($0)" } ?? ""
         report(.notice("\(node.name) has joined the cluster\(version): this campaign is not about it"))
+    }
+
+    private func recordReadiness(of node: Node) async throws {
+        guard setup.isWatched else { return }
+        let inMaintenance = rollout.nodes[node.name].map { $0.isCordoned && !$0.isUntouched } ?? false
+        if let event = readiness.event(for: node, inMaintenance: inMaintenance) { try await note(event) }
     }
 
     /// The journal first, then the state, then whoever watches. Decides nothing: only the loop does.
@@ -342,6 +352,7 @@ package actor CampaignRun {
 
     private func fold(_ entry: RecordedEvent) {
         if store != nil { digest.add(entry, in: rollout.wave) }
+        readiness.apply(entry.event)
         rollout.apply(entry.event, at: entry.at)
     }
 

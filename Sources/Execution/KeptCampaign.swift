@@ -127,6 +127,7 @@ package struct KeptCampaign: Hashable, Sendable, Codable {
         switch event {
         // Whoever takes over prepares again, which looks first whether it is done.
         case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .held, .prepared: false
+        case .nodeNotReady, .nodeReadyAgain: false
         default: true
         }
     }

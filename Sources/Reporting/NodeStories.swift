@@ -45,6 +45,7 @@ struct NodeStories {
     }
 
     mutating func apply(_ event: Event, at instant: Instant) {
+        if event.isReadinessChange { return }
         if isOver {
             // A node that was left cordoned is out of service until somebody uncordons it.
             if case .uncordoned(let node) = event { one(node) { $0.close(at: instant) } }

@@ -13,6 +13,8 @@ package struct Report: Hashable, Sendable, Codable {
     package var workloads: [Workload]
     /// Nodes that the campaign was about and that were not served.
     package var leftOut: [LeftOut]
+    /// Every node that turned NotReady during the run; nil if none did.
+    package var nodesNotReady: [NotReadyPeriod]?
     /// Pods that the API server let go.
     package var evictions: Int
     /// Evictions that it refused for the moment.
@@ -143,6 +145,7 @@ package struct Report: Hashable, Sendable, Codable {
         try container.encode(nodes, forKey: .nodes)
         try container.encode(workloads, forKey: .workloads)
         try container.encode(leftOut, forKey: .leftOut)
+        try container.encodeIfPresent(nodesNotReady, forKey: .nodesNotReady)
         try container.encode(evictions, forKey: .evictions)
         try container.encode(refusals, forKey: .refusals)
         try container.encode(mttr, forKey: .mttr)

@@ -56,6 +56,9 @@ package enum Event: Hashable, Sendable, Codable {
     /// Exactly these nodes carry the steering mark; `trouble` says where it could not be set.
     case steered(nodes: [String], trouble: String?)
     case nodeFailed(node: String, phase: NodePhase, reason: String)
+    /// A node of the cluster turned NotReady. It does not have to be a node of the plan.
+    case nodeNotReady(node: String, message: String?, inMaintenance: Bool)
+    case nodeReadyAgain(node: String)
     /// A person wants the run to do without the node, and to continue with the others.
     case skipWanted(node: String, by: String)
     /// Somebody asked the run to stop.
@@ -108,7 +111,7 @@ extension Event {
             .inherited(let node, _, _),
             .declaredOff(let node, _),
             .memberRemoved(let node, _), .evacuated(let node), .measured(let node, _),
-            .prepared(let node, _),
+            .prepared(let node, _), .nodeNotReady(let node, _, _), .nodeReadyAgain(let node),
             .nodeFailed(let node, _, _), .undoing(let node, _), .undone(let node, _, _), .left(let node, _),
             .skipped(let node, _, _), .skipWanted(let node, _),
             .joined(let node, _), .gateOpened(_, .node(let node)), .gateClosed(_, .node(let node), _):
@@ -119,6 +122,14 @@ extension Event {
 }
 
 extension Event {
+    /// True if the event only records the Ready condition of a node, and is no action of the run.
+    package var isReadinessChange: Bool {
+        switch self {
+        case .nodeNotReady, .nodeReadyAgain: true
+        default: false
+        }
+    }
+
     /// It is about one pod on the way, and brings its node no further.
     package var isAboutPod: Bool {
         switch self {

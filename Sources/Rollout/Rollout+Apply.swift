@@ -19,6 +19,7 @@ extension Rollout {
         case .aborted: conclusion = .aborted
         case .takenUp(let hand): take(hand)
         case .held(let reason): holding = reason
+        case .nodeNotReady, .nodeReadyAgain: break
         case .gateOpened(let gate, let place): open(gate, at: place)
         case .gateClosed(let gate, let place, let reason): close(gate, at: place, because: reason)
         case .drifted(let reason): stopping = stopping ?? reason

@@ -3,6 +3,7 @@ struct Condition {
     private var type: JSONSpan?
     private(set) var isTrue = false
     private(set) var reason: JSONSpan?
+    private(set) var message: JSONSpan?
     /// When its status was another one last.
     private(set) var changed: JSONSpan?
     /// When it was looked at last; nodes say so.
@@ -27,6 +28,7 @@ struct Condition {
                 case "reason": condition.reason = try cursor.spanIfText()
                 case "lastTransitionTime":
                     condition.changed = try shared.own(.nothing, &cursor) { try $0.spanIfText() }
+                case "message": condition.message = try shared.own(.nothing, &cursor) { try $0.spanIfText() }
                 case "lastHeartbeatTime": condition.reported = try cursor.spanIfText()
                 default: try shared.skip(&cursor)
                 }

@@ -105,6 +105,7 @@ extension Node {
         try Condition.each(&cursor, shared) { condition in
             if condition.is("Ready") {
                 ready = condition.isTrue
+                notReadyMessage = ready ? nil : condition.message?.text
                 shared.saysReadiness = true
                 heartbeat = condition.reported?.instant
                 shared.noteReport(condition.reported)

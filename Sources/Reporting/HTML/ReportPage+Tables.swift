@@ -97,7 +97,8 @@ extension ReportPage {
         if report.runs.isEmpty { return "<p>\(page.say("No node was taken out of service."))</p>" }
         let rows = report.runs.enumerated().map { place, run -> Markup in
             let path = "runs.\(place)"
-            let remarks = [run.reason.map(page.tell), run.leftOut.words, run.undone].compactMap(\.self)
+            let notReady = [false, true].map { run.nodesNotReady?.summary(inMaintenance: $0).map(page.tell) }
+            let remarks = ([run.reason.map(page.tell), run.leftOut.words, run.undone] + notReady).compactMap(\.self)
             return """
                 <th scope="row" class="l">\(page.tell(run.title))<span class="sub" translate="no">\(run.id), \(run.startedBy)</span>\
                 \(remarks.map { "<span class=\"sub\" translate=\"no\">\($0)</span>" as Markup }.joined)</th>\

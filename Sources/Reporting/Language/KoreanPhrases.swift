@@ -210,6 +210,13 @@ package enum KoreanPhrases {
             "… moved to emptier nodes (requested CPU or memory: fullest node from … to …, emptiest node from … to …)",
             "$1: 더 비어 있는 노드로 이동 (요청된 CPU 또는 메모리: 가장 찬 노드 $2 → $3, 가장 빈 노드 $4 → $5)"
         ),
+        Phrase("…: NotReady during its maintenance: …", "$1: 점검 중 NotReady 상태입니다: $2"),
+        Phrase("…: NotReady during its maintenance", "$1: 점검 중 NotReady 상태입니다"),
+        Phrase("…: turned NotReady: …", "$1: NotReady 상태가 되었습니다: $2"),
+        Phrase("…: turned NotReady", "$1: NotReady 상태가 되었습니다"),
+        Phrase("…: Ready again", "$1: 다시 Ready 상태입니다"),
+        Phrase("NotReady outside their maintenance: …", "점검 중이 아닐 때 NotReady였던 노드: $1"),
+        Phrase("NotReady during their maintenance: …", "점검 중 NotReady였던 노드: $1"),
         Phrase("…: reboots", "$1: 재부팅합니다"),
         Phrase("…: verified", "$1: 확인 완료"),
         Phrase("…: uncordoned, back in service after …", "$1: 코든 해제, $2 만에 서비스에 복귀했습니다"),

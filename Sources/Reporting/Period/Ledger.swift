@@ -88,11 +88,12 @@ package struct Ledger: Sendable {
         controlPlaneAbsences = accounts.flatMap(\.controlPlaneAbsences).map { $0.longer(by: Disturbances.slack) }.union
         looks = (watch.spans + accounts.flatMap(\.looks)).union
         nodes = watch.nodes
-        nodeLosses = watch.nodes.flatMap { node, seen in
+        let watchedLosses: [(at: Instant, node: String)] = watch.nodes.flatMap { node, seen in
             zip(seen.steps, seen.steps.dropFirst()).filter { $0.observed && !$0.isDown && $1.isDown }.map {
                 ($1.at, node)
             }
-        }.sorted { $0.at < $1.at }
+        }
+        nodeLosses = (watchedLosses + accounts.flatMap(\.nodeLosses)).sorted { $0.at < $1.at }
         let (workloads, budgets, selections) = Self.merged(watch, accounts)
         self.workloads = workloads
         self.budgets = budgets

@@ -21,6 +21,8 @@ extension PeriodReport {
         package var failed: Int
         /// Nodes that the campaign was about and that were not served.
         package var leftOut: [LeftOut]
+        /// Every node that turned NotReady during the run; absent if none did.
+        package var nodesNotReady: [NotReadyPeriod]?
         package var evictions: Int
         package var refusals: Int
         /// Attempts at steps beyond each one's first.
@@ -103,6 +105,7 @@ extension RunAccount {
             returned: stories.count { $0.state == .returned || $0.state == .recovered },
             failed: stories.count { $0.state == .failed },
             leftOut: LeftOut.all(of: plan, events).filter { focus.includes(node: $0.node) },
+            nodesNotReady: nodesNotReady(about: focus),
             evictions: evicted,
             refusals: moves.count { if case .evictionRefused = $0.event { true } else { false } },
             retries: stories.flatMap(\.stepTimes).reduce(0) { $0 + max(0, $1.report.attempts - 1) },
@@ -112,6 +115,19 @@ extension RunAccount {
             waves: waves,
             services: stories.map(\.service)
         )
+    }
+
+    func nodesNotReady(about focus: ReportFocus) -> [NotReadyPeriod]? {
+        let periods = NotReadyPeriod.all(in: events, until: window.interval.end)
+            .filter { focus.includes(node: $0.node) }
+        return periods.isEmpty ? nil : periods
+    }
+
+    /// When nodes turned NotReady while they could have pods.
+    var nodeLosses: [(at: Instant, node: String)] {
+        events.compactMap { entry in
+            if case .nodeNotReady(let node, _, inMaintenance: false) = entry.event { (entry.at, node) } else { nil }
+        }
     }
 
     private var waves: [PeriodReport.Wave] {

@@ -50,6 +50,7 @@ package struct RunLines {
         case .cordoned, .verified, .evictionAdmitted: return true
         case .prepared(_, let steps): return steps.isEmpty
         case .evictionRefused, .drained, .rebooting, .joined: return scope == .nodesInTable
+        case .nodeNotReady(_, _, let inMaintenance): return scope == .nodesInTable && inMaintenance
         case .stepFinished(_, _, let report): return scope == .nodesInTable && report.outcome != .failed
         default: return false
         }
@@ -87,6 +88,10 @@ package struct RunLines {
         case .evacuated(let node): "\(node): its pods are removed without its machine"
         case .waveFinished(let wave): "wave \(wave): done, all workloads are healthy"
         case .nodeFailed(let node, let phase, let reason): "\(node): FAILED while \(phase.words): \(reason)"
+        case .nodeNotReady(let node, let message, let inMaintenance):
+            "\(node): \(inMaintenance ? "NotReady during its maintenance" : "turned NotReady")"
+                + (message.map { ": \($0)" } ?? "")
+        case .nodeReadyAgain(let node): "\(node): Ready again"
         case .skipWanted(let node, let who): "\(node): \(who) wants the run to continue without it"
         case .interrupted: "interrupted: nothing new starts"
         case .halted(let reason, _): "halted: \(reason)"
