@@ -2,7 +2,7 @@
 #
 #   kubectl apply -f docs/rbac.yaml
 #
-# The rights are for the user `evenkeel`. For another user, change the subjects at the end of the two bindings. Parts marked
+# The rights are for the user `evenkeel`. For another user, change the subjects at the end of the three bindings. Parts marked
 # as optional can be deleted. Two rights that few people need have files of their own: `rbac-start-first.yaml` and
 # `rbac-way-back.yaml`.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -130,6 +130,43 @@ kind: RoleBinding
 metadata:
   name: evenkeel
   namespace: kube-system
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: evenkeel
+subjects:
+- apiGroup: rbac.authorization.k8s.io
+  kind: User
+  name: evenkeel
+---
+# Optional, from here to the end: the probe pod, which shows that a node starts pods before Evenkeel uncordons it. Without it, a
+# node can wait a minute longer, and your own pods are the test. Pod Security keeps pods of this namespace away from the nodes'
+# files and network. Put no Secrets here, and give its service account no rights.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: evenkeel-probe
+  labels:
+    pod-security.kubernetes.io/enforce: restricted
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: evenkeel
+  namespace: evenkeel-probe
+rules:
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [create, delete]
+- apiGroups: [""]
+  resources: [events]
+  verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: evenkeel
+  namespace: evenkeel-probe
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role

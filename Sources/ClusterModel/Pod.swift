@@ -55,6 +55,11 @@ package struct Pod: Hashable, Sendable {
         get { facts[0].ready }
         _modify { yield &facts[0].ready }
     }
+    /// True if the pod is Pending but has an IP address, for example while an init container runs.
+    package var isPendingWithAddress: Bool {
+        get { facts[0].isPendingWithAddress }
+        _modify { yield &facts[0].isPendingWithAddress }
+    }
     /// Since when it is Ready, by the cluster's clock; nil where the source does not say.
     package var readySince: Instant? {
         get { facts[0].readySince }
@@ -345,6 +350,7 @@ private struct PodFacts: Hashable, Sendable {
     var ready: Bool
     var readySince: Instant?
     var terminating: Bool
+    var isPendingWithAddress = false
     /// Since 1970; 0 for none. Big clusters have many pods, and this one fits between the others.
     var endsBySecond: UInt32 = 0
     var successor: Successor = Successor.same

@@ -7,6 +7,8 @@ import Synchronization
 extension ComposeHosts: Backend {
     package var system: String { "Docker Compose" }
     package var clusterName: String { "compose" }
+    /// Evenkeel itself asks each engine twice a second.
+    package var notReadyDelay: Duration { .seconds(2) }
 
     /// Nil while a host does not answer: without it, the others would pass for another cluster.
     package func identity() async throws -> String? {

@@ -5,6 +5,8 @@ import Synchronization
 extension ECSCluster: Backend {
     package var system: String { "AWS ECS" }
     package var clusterName: String { name.split(separator: "/").last.map(String.init) ?? name }
+    /// Evenkeel reads `agentConnected` every 5 s. AWS states no limit for how late it notices a lost agent.
+    package var notReadyDelay: Duration { .seconds(10) }
 
     package var cordonObjection: String? {
         "ECS places tasks on a host until it drains it: use `evenkeel drain`, which empties the host and keeps it closed"

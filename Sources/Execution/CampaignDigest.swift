@@ -16,6 +16,9 @@ package struct CampaignDigest: Sendable {
 
     /// - Parameter wave: the one that was present before this happened.
     package mutating func add(_ entry: RecordedEvent, in wave: Wave?) {
+        if entry.event.endsWaitForFirstPod {
+            present.removeAll { $0.event.isProbeUnavailable && $0.event.node == entry.event.node }
+        }
         if case .waveFinished = entry.event, let wave {
             close(wave, at: entry.at)
         } else if KeptCampaign.mustHold(entry.event) {
@@ -31,7 +34,8 @@ package struct CampaignDigest: Sendable {
         let ends = wave.nodes.compactMap { node in Self.end(of: node, stories[node, default: []]).map { (node, $0) } }
         past.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
         let settled = Set(ends.map(\.0))
-        present.removeAll { entry in entry.event.node.map(settled.contains) ?? false }
+        // A node without a probe pod is watched also after its wave.
+        present.removeAll { entry in !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true }
         // Whatever has failed was taken up again by the one or the other.
         let hasFailures = present.contains { if case .nodeFailed = $0.event { true } else { false } }
         present = present.filter { entry in
@@ -128,8 +132,11 @@ extension KeptCampaign {
 }
 
 extension RecordedEvent {
-    /// Without what a step wrote.
+    /// Without long texts that only people read.
     fileprivate var brief: RecordedEvent {
+        if case .probeUnavailable(let node, _) = event {
+            return RecordedEvent(at: at, event: .probeUnavailable(node: node, reason: nil))
+        }
         guard case .stepFinished(let node, let step, var report) = event else { return self }
         report.output = ""
         return RecordedEvent(at: at, event: .stepFinished(node: node, step: step, report: report))
@@ -140,6 +147,15 @@ extension Event {
     fileprivate var isSteering: Bool {
         switch self {
         case .steering, .steered: true
+        default: false
+        }
+    }
+
+    fileprivate var isProbeUnavailable: Bool { if case .probeUnavailable = self { true } else { false } }
+
+    fileprivate var endsWaitForFirstPod: Bool {
+        switch self {
+        case .podStarted, .probeUnavailable, .drained, .skipped: true
         default: false
         }
     }

@@ -17,6 +17,7 @@ extension CampaignRun {
         case .delete(let node, let pod, let uid, let waiver): try await delete(pod, uid, from: node, by: waiver)
         case .perform(let node, let step, let bootID): try await performStep(step, on: node, rebootedFrom: bootID)
         case .undo(let node, let step): try await undo(step, on: node)
+        case .probe(let node): try await probe(node)
         case .uncordon(let node): try await uncordon(node)
         case .inherit(let node, let heir): try await inherit(from: node, by: heir)
         case .evacuate(let node): try await evacuate(node)
@@ -118,7 +119,7 @@ extension CampaignRun {
 
     private func cordon(_ node: String) async throws -> [Event] {
         let wasOut = rollout.nodes[node]?.isCordoned == true
-        if !wasOut, let reason = try await objectionOfMachine(of: node) {
+        if !wasOut, rollout.nodes[node]?.hasFailedInService != true, let reason = try await objectionOfMachine(of: node) {
             return [.skipped(node: node, because: reason)]
         }
         do {

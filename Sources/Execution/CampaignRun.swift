@@ -18,6 +18,7 @@ package actor CampaignRun {
     let register: (any NodeRegister)?
     let deadNodes: (any DeadNodeControl)?
     let quorum: (any QuorumWatch)?
+    let probePods: (any ProbePodControl)?
     let switchOver: SwitchOver?
     let report: @Sendable (RunNews) -> Void
     /// Returns once all that happens at this moment has been told, so that one decision covers it.
@@ -72,6 +73,7 @@ package actor CampaignRun {
         register: (any NodeRegister)? = nil,
         deadNodes: (any DeadNodeControl)? = nil,
         quorum: (any QuorumWatch)? = nil,
+        probePods: (any ProbePodControl)? = nil,
         switchOver: SwitchOver? = nil,
         settle: @escaping @Sendable () async -> Void = {},
         report: @escaping @Sendable (RunNews) -> Void
@@ -89,6 +91,7 @@ package actor CampaignRun {
         self.register = register
         self.deadNodes = deadNodes
         self.quorum = quorum
+        self.probePods = probePods
         self.switchOver = switchOver
         self.report = report
         var outline = setup.outline
@@ -288,6 +291,7 @@ package actor CampaignRun {
         switch letter {
         case .tick: if !ticks.isEmpty { ticks.removeFirst() }
         case .answered: break
+        case .probeWaits(let node, let reason): rollout.take(.probeWaits(node: node, reason: reason), at: time.now)
         case .failed(let error): throw error
         case .seen(let cluster):
             notice.sighted()

@@ -127,7 +127,8 @@ package struct KeptCampaign: Hashable, Sendable, Codable {
         switch event {
         // Whoever takes over prepares again, which looks first whether it is done.
         case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .held, .prepared: false
-        case .nodeNotReady, .nodeReadyAgain: false
+        // A machine that takes over sees these in the cluster, or starts another probe pod.
+        case .nodeNotReady, .nodeReadyAgain, .podStarted: false
         default: true
         }
     }

@@ -4,6 +4,8 @@ import Synchronization
 
 /// What arrives at a run's loop.
 enum Letter: Sendable {
+    /// The node's probe pod has not started yet, for this reason.
+    case probeWaits(node: String, reason: String)
     case tick
     case seen(Cluster)
     case changed(ClusterChange)

@@ -22,10 +22,10 @@ package struct NodeWords {
         case .waiting: return waiting(node)
         case .admitted, .draining: return draining(progress)
         case .servicing: return servicing(node, progress)
-        case .verifying: return wait("its service is done; it must be Ready, at its version")
+        case .verifying: return wait("its service is done; it must be Ready, at its version, and start a pod")
         case .returning: return wait("verified; it is about to go back to service")
         case .returned: return "back in service; its wave ends once the workloads are as healthy as before"
-        case .recovered: return "done"
+        case .recovered: return progress.podProof == .awaitsFirstPod ? "done; no pod has started there yet" : "done"
         case .skipped: return "skipped: \(progress.remark ?? "")"
         case .failed: return failed(progress)
         }

@@ -8,6 +8,8 @@ package protocol Backend: ClusterControl {
     var system: String { get }
     /// What people call this cluster, where their settings do not say.
     var clusterName: String { get }
+    /// How long a node can still be shown as Ready after its agent or its container runtime has stopped.
+    var notReadyDelay: Duration { get }
 
     /// What tells this cluster from all others for as long as it lives; nil where it does not tell.
     func identity() async throws -> String?
@@ -33,6 +35,8 @@ package protocol Backend: ClusterControl {
     /// - Returns: who has it in truth, where that is another one; nothing was done then.
     func breakLock(of holder: String) async throws -> String?
 
+    /// Starts a pod on a cordoned node, to check the node after its maintenance.
+    var probePods: (any ProbePodControl)? { get }
     /// Where a campaign is kept, so that another machine can take it over.
     var store: (any CampaignStore)? { get }
     /// What replacing a node needs.
@@ -55,6 +59,7 @@ package protocol Backend: ClusterControl {
 /// An orchestrator has these parts only where it says so.
 extension Backend {
     package var cordonObjection: String? { nil }
+    package var probePods: (any ProbePodControl)? { nil }
     package var store: (any CampaignStore)? { nil }
     package var register: (any NodeRegister)? { nil }
     package var offNodes: (any OffNodeControl)? { nil }

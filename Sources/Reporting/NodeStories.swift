@@ -68,6 +68,8 @@ struct NodeStories {
         case .cordoned(let node): one(node) { $0.cordon(at: instant) }
         case .drained(let node), .evacuated(let node): one(node) { $0.drained(at: instant) }
         case .stepFinished(let node, let step, let report): one(node) { $0.add(report, as: step, at: instant) }
+        case .probeUnavailable(let node, _): one(node) { $0.awaitsFirstPod = true }
+        case .podStarted(let node, _): one(node) { $0.awaitsFirstPod = false }
         case .verified(let node): one(node) { $0.verified(at: instant) }
         case .uncordoned(let node): one(node) { $0.uncordon(at: instant) }
         case .foundOpen(let node): one(node) { $0.findOpen() }

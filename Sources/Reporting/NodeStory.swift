@@ -44,6 +44,8 @@ struct NodeStory {
     private var openSince: Instant?
     private var moved: Set<String> = []
     private(set) var wasOut = false
+    /// The node had no probe pod, and no other pod has started on it since its maintenance.
+    var awaitsFirstPod = false
 
     init(name: String, wave: Int) {
         self.name = name
@@ -78,12 +80,14 @@ struct NodeStory {
     mutating func cordon(at instant: Instant) {
         if let openSince { close(at: openSince) }
         openSince = nil
-        state = .draining
+        // A node that failed after its uncordon is cordoned again, and stays failed.
+        let isIsolated = state == .failed && failedIn == .verifying
+        if !isIsolated { state = .draining }
         wasOut = true
         if cordonedAt != nil { return }
         cordonedAt = instant
-        hasFailed = false
-        part = (.drain, instant)
+        hasFailed = isIsolated
+        part = (isIsolated ? .verify : .drain, instant)
     }
 
     mutating func drained(at instant: Instant) {
@@ -200,5 +204,13 @@ struct NodeStory {
     private mutating func add(_ kind: Part, _ interval: Interval) {
         lengths[kind, default: .zero] += interval.duration
         if !interval.isEmpty { spans.append((kind, interval)) }
+    }
+}
+
+extension [NodeStory] {
+    /// Nodes that are back in service although no pod has started on them; nil if there is none.
+    var unprovenNodes: [String]? {
+        let names = filter { $0.awaitsFirstPod && [.returned, .recovered].contains($0.state) }.map(\.name)
+        return names.isEmpty ? nil : names
     }
 }

@@ -42,6 +42,7 @@ extension Report {
         before = ledger.trouble(since: firstCordon ?? time.end, in: time)
         leftOut = LeftOut.all(of: plan, events)
         nodesNotReady = ledger.runs[0].nodesNotReady(about: .everything)
+        nodesUnproven = stories.unprovenNodes
         evictions = Self.evictions(events)
         refusals = events.count { if case .evictionRefused = $0.event { true } else { false } }
         mttr = MeanTimes.toRepair(ledger.outages(in: time))?.seconds

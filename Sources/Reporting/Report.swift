@@ -15,6 +15,8 @@ package struct Report: Hashable, Sendable, Codable {
     package var leftOut: [LeftOut]
     /// Every node that turned NotReady during the run; nil if none did.
     package var nodesNotReady: [NotReadyPeriod]?
+    /// Nodes that are back in service although no pod has started on them; nil if there is none.
+    package var nodesUnproven: [String]?
     /// Pods that the API server let go.
     package var evictions: Int
     /// Evictions that it refused for the moment.
@@ -146,6 +148,7 @@ package struct Report: Hashable, Sendable, Codable {
         try container.encode(workloads, forKey: .workloads)
         try container.encode(leftOut, forKey: .leftOut)
         try container.encodeIfPresent(nodesNotReady, forKey: .nodesNotReady)
+        try container.encodeIfPresent(nodesUnproven, forKey: .nodesUnproven)
         try container.encode(evictions, forKey: .evictions)
         try container.encode(refusals, forKey: .refusals)
         try container.encode(mttr, forKey: .mttr)

@@ -18,6 +18,8 @@ package enum Effect: Hashable, Sendable, Codable {
     case perform(node: String, step: Int, rebootedFrom: String?)
     /// Take back what the step did on the node.
     case undo(node: String, step: Int)
+    /// Start a probe pod on the cordoned node, wait for it, and delete it.
+    case probe(node: String)
     case uncordon(node: String)
     /// Give `heir` the labels, taints and annotations that people had given the node.
     case inherit(node: String, heir: String)
@@ -44,7 +46,7 @@ extension Effect {
         case .prepare(let node), .cordon(let node), .evict(let node, _, _), .delete(let node, _, _, _),
             .perform(let node, _, _),
             .undo(let node, _), .uncordon(let node), .inherit(let node, _), .evacuate(let node),
-            .deleteNode(let node):
+            .deleteNode(let node), .probe(let node):
             node
         case .prove, .invite, .knock, .steer, .rebalance, .record, .wake, .conclude: nil
         }
@@ -75,6 +77,9 @@ extension Effect {
             (.evacuate(let node), .evacuated(let other)), (.deleteNode(let node), .deleted(let other)):
             node == other
         case (.undo(let node, let step), .undone(let other, let number, _)): node == other && step == number
+        case (.probe(let node), .podStarted(let other, _)), (.probe(let node), .probeUnavailable(let other, _)),
+            (.probe(let node), .left(let other, _)):
+            node == other
         case (.steer(let nodes, _, _), .steered(let others, _)): nodes == others
         case (.perform(let node, _, _), .nodeFailed(let other, _, _)), (.undo(let node, _), .left(let other, _)),
             (.uncordon(let node), .left(let other, _)), (.perform(let node, _, _), .skipped(let other, _, _)),

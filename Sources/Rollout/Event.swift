@@ -29,6 +29,11 @@ package enum Event: Hashable, Sendable, Codable {
     /// A step is about to reboot the machine that has this boot id.
     case rebooting(node: String, step: Int, bootID: String)
     case stepFinished(node: String, step: Int, report: StepReport)
+    /// A pod has started on the node, with its network, since the node's last step. `pod` is nil for the probe pod.
+    case podStarted(node: String, pod: PodID?)
+    /// No probe pod can check the node, so the first pod that starts there is the proof. `reason` is nil if the
+    /// orchestrator has no probe pods.
+    case probeUnavailable(node: String, reason: String?)
     /// The node is Ready, and at the version that was asked for.
     case verified(node: String)
     /// The run gave the node back to the scheduler.
@@ -112,6 +117,7 @@ extension Event {
             .declaredOff(let node, _),
             .memberRemoved(let node, _), .evacuated(let node), .measured(let node, _),
             .prepared(let node, _), .nodeNotReady(let node, _, _), .nodeReadyAgain(let node),
+            .podStarted(let node, _), .probeUnavailable(let node, _),
             .nodeFailed(let node, _, _), .undoing(let node, _), .undone(let node, _, _), .left(let node, _),
             .skipped(let node, _, _), .skipWanted(let node, _),
             .joined(let node, _), .gateOpened(_, .node(let node)), .gateClosed(_, .node(let node), _):

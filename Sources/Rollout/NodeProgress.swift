@@ -19,10 +19,19 @@ package struct NodeProgress: Hashable, Sendable {
     package var stepsDone = 0
     /// The boot id from before a reboot that the present step has begun.
     package var rebootedFrom: String?
+    /// When the present step ordered a reboot.
+    var rebootOrderedAt: Instant?
     /// On which machine its last step ended; nil where that is not known.
     package internal(set) var machineID: String?
     /// The last reboot that a step has brought; nil where none has.
     var boot: Boot?
+    /// The end of its last step or undo; nil if there was none.
+    var lastStep: StepEnd?
+    package internal(set) var podProof = PodProof.notNeeded
+    /// The node has failed the checks after its maintenance, and has not passed them since.
+    var hasFailedVerification = false
+    /// The node was uncordoned after its maintenance, and then started no pod.
+    package internal(set) var hasFailedInService = false
     /// What it had ready before it left service; nil where that is not known.
     package var fitness: NodeFitness?
     /// When the present phase began.
@@ -55,6 +64,24 @@ package struct NodeProgress: Hashable, Sendable {
         var at: Instant
         /// The node's last word when the machine was back; nil where nobody saw it.
         var heartbeat: Instant?
+        /// When the reboot was ordered; nil if a script did it, or if a later step has changed the node.
+        var orderedAt: Instant?
+    }
+
+    struct StepEnd: Hashable, Sendable {
+        var at: Instant
+        /// The node's heartbeat at that moment; nil if the cluster was not visible.
+        var heartbeat: Instant?
+    }
+
+    /// Whether a pod has started on the node since its last step.
+    package enum PodProof: Hashable, Sendable {
+        /// No step has run.
+        case notNeeded
+        case probeIsDue
+        /// There is no probe pod, so the run watches for another pod.
+        case awaitsFirstPod
+        case proven
     }
 
     package struct Failure: Hashable, Sendable {
@@ -108,8 +135,12 @@ package struct NodeProgress: Hashable, Sendable {
             leavingSince[uid] = nil
             (retryAt[uid], refusals[uid]) = (nil, nil)
             refusedSince[uid] = nil
-        case .rebooting(_, _, let bootID): rebootedFrom = bootID
-        case .verified: enter(.returning, at: instant)
+        case .rebooting(_, _, let bootID): (rebootedFrom, rebootOrderedAt) = (bootID, instant)
+        case .podStarted: podProof = .proven
+        case .probeUnavailable: podProof = .awaitsFirstPod
+        case .verified:
+            hasFailedVerification = false
+            enter(.returning, at: instant)
         case .foundOpen: reopenings += 1
         case .recovered: if phase == .returned { enter(.recovered, at: instant) }
         case .inherited: isInherited = true

@@ -66,6 +66,15 @@ extension Rollout {
         if let obstacle = obstacleToReturn(of: node, progress, view) {
             return [.record(.left(node: node, reason: obstacle))]
         }
+        if isServed(node, progress) || progress.isUntouched, needsProbe(progress), progress.isCordoned,
+            view.node(node) != nil
+        {
+            return [.probe(node: node)]
+        }
+        if progress.hasFailedInService, progress.podProof != .proven {
+            let reason = "no pod has started there since its maintenance"
+            return [progress.isCordoned ? .record(.left(node: node, reason: reason)) : .cordon(node: node)]
+        }
         if isServed(node, progress) { return awaitGates(beforeReturnOf: node) ?? [.uncordon(node: node)] }
         if progress.isUntouched { return [.uncordon(node: node)] }
         return [.undo(node: node, step: openSteps(progress).last ?? 0)]

@@ -6,6 +6,7 @@ extension Rollout {
     package mutating func apply(_ event: Event, at instant: Instant) {
         inFlight.remove(answeredBy: event)
         if !event.isAboutPod { forgetCount() }
+        defer { podChecks.apply(event, to: nodes, at: instant) }
         switch event {
         case .waveAdmitted(_, let healthy): admit(healthy, at: instant)
         case .replanned(_, let waves): replan(waves)
@@ -35,6 +36,7 @@ extension Rollout {
             marks = Set(nodes)
             marksAreCertain = true
         case .nodeFailed(let node, let phase, let reason):
+            if phase == .verifying { failVerification(of: node) }
             nodes[node]?.failure = NodeProgress.Failure(phase: phase, reason: reason)
             nodes[node]?.enter(.failed, at: instant)
             lostSince[node] = nil
@@ -85,10 +87,13 @@ extension Rollout {
             giveBack(node, at: instant)
         case .skipWanted(let node, let who): wantSkip(of: node, by: who)
         case .undoing(let node, let step): beginUndo(of: step, on: node)
-        case .undone(let node, let step, let report): undo(step, on: node, report)
+        case .undone(let node, let step, let report):
+            undo(step, on: node, report)
+            endStep(on: node, hasChangedNode: true, at: instant)
         case .left(let node, let reason):
             // What somebody else had cordoned before is through all the same; what could not be taken back is not.
-            let isHalfServed = nodes[node].map { $0.phase == .failed && !$0.isUntouched } ?? false
+            let isHalfServed =
+                nodes[node].map { $0.phase == .failed && (!$0.isUntouched || $0.podProof == .probeIsDue) } ?? false
             if !isAborting, !isHalfServed { giveBack(node, at: instant) }
             nodes[node]?.remark = reason
         case .skipped(let node, let reason, let stored):
@@ -172,24 +177,33 @@ extension Rollout {
         waveIndex += 1
         beginNewVisits()
         workedAt = nil
-        lostSince = [:]
         isAdmitted = false
         waitingSince = nil
     }
 
     private mutating func finish(_ step: Int, on node: String, _ report: StepReport, at instant: Instant) {
+        endStep(on: node, hasChangedNode: report.outcome != .alreadyDone, at: instant)
         let isUndone = report.isUndone == true
         nodes[node]?.isStepUndone = isUndone
         nodes[node]?.stepBegan = report.outcome == .failed && !isUndone
         if report.outcome != .failed || isUndone { nodes[node]?.rebootedFrom = nil }
         if let id = report.machineID { nodes[node]?.machineID = id }
         if let id = report.bootID {
-            nodes[node]?.boot = NodeProgress.Boot(id: id, at: instant, heartbeat: view?.node(node)?.heartbeat)
+            let (heartbeat, orderedAt) = (view?.node(node)?.heartbeat, nodes[node]?.rebootOrderedAt)
+            nodes[node]?.boot = NodeProgress.Boot(id: id, at: instant, heartbeat: heartbeat, orderedAt: orderedAt)
+            nodes[node]?.rebootOrderedAt = nil
         }
         if report.outcome == .failed { return }
         if report.outcome == .done { nodes[node]?.changed.append(step) }
         nodes[node]?.stepsDone = step + 1
         if step + 1 >= outline.steps[node, default: []].count { nodes[node]?.enter(.verifying, at: instant) }
+    }
+
+    private mutating func endStep(on node: String, hasChangedNode: Bool, at instant: Instant) {
+        let end = NodeProgress.StepEnd(at: instant, heartbeat: view?.node(node)?.heartbeat)
+        nodes[node]?.lastStep = end
+        nodes[node]?.podProof = .probeIsDue
+        if hasChangedNode { nodes[node]?.boot?.orderedAt = nil }
     }
 
     /// A node that was serviced is returned; one that never was waits for its turn again.
@@ -248,7 +262,8 @@ extension Rollout {
             if failure.phase == .returned {
                 // Its maintenance is over: it only has to be Ready.
                 nodes[name]?.failure = nil
-                nodes[name]?.enter(.returned, at: instant)
+                let phase: NodePhase = wave?.nodes.contains(name) == true ? .returned : .recovered
+                nodes[name]?.enter(phase, at: instant)
                 continue
             }
             if failure.phase == .returning, progress.isCordoned, isUnserved(name, progress) {
@@ -257,7 +272,7 @@ extension Rollout {
                 nodes[name]?.enter(.admitted, at: instant)
                 continue
             }
-            let phase = progress.isCordoned ? place(of: name, after: failure) : .waiting
+            let phase = progress.isCordoned || progress.hasFailedInService ? place(of: name, after: failure) : .waiting
             nodes[name]?.failure = nil
             nodes[name]?.enter(phase, at: instant)
         }
@@ -290,7 +305,7 @@ extension Rollout {
     private func comesAgain(_ node: String) -> Bool {
         guard let progress = nodes[node] else { return false }
         if progress.phase == .skipped { return progress.skipCode?.leavesNothingToDo != true }
-        return progress.phase == .failed
+        return progress.phase == .failed && progress.failure?.phase != .returned
     }
 
     /// Nodes that failed in waves which the campaign has gone past come once more, after all others.

@@ -70,47 +70,6 @@ extension Rollout {
     }
 }
 
-/// Nodes that have come back, and what they say of themselves.
-extension Rollout {
-    /// So long a node that has come back may be NotReady: its agents may restart it once more.
-    static let patienceForReturned: Duration = .seconds(60)
-
-    /// Whether the node has reported since its machine came up. Until then the cluster shows what it had said before, for as
-    /// long as it bears a silent kubelet.
-    func hasReported(_ seen: Node) -> Bool {
-        guard let boot = nodes[seen.name]?.boot, seen.bootID != boot.id else { return true }
-        // Not every agent tells the boot id.
-        guard let heartbeat = seen.heartbeat else { return seen.bootID.isEmpty }
-        if let last = boot.heartbeat, heartbeat <= last { return false }
-        return heartbeat + outline.windows.lead > boot.at
-    }
-
-    mutating func watchReturned() {
-        lostSince = lostSince.filter { view?.node($0.key)?.ready == false }
-        for node in wave?.nodes ?? [] { watchReturned(node) }
-    }
-
-    mutating func watchReturned(_ node: String) {
-        guard let phase = nodes[node]?.phase, [.returned, .recovered].contains(phase), outline.returnsNodes,
-            wave?.nodes.contains(node) == true, view?.node(node)?.ready == false
-        else {
-            lostSince[node] = nil
-            return
-        }
-        if lostSince[node] == nil { lostSince[node] = now }
-    }
-
-    /// Nodes that were back in service and are lost again before their wave has ended: what was done to them may be why.
-    func losses() -> [Effect] {
-        lostSince.sorted { $0.key < $1.key }.map { node, since in
-            let due = gaps.end(of: Self.patienceForReturned, since: since)
-            if now < due { return .wake(at: due) }
-            let reason = "was back in service, and has not been Ready for \(DurationLabel.text(now.since(since)))"
-            return .record(.nodeFailed(node: node, phase: .returned, reason: reason))
-        }
-    }
-}
-
 extension Effect {
     fileprivate var leadsToProof: Bool {
         switch self {

@@ -14,9 +14,10 @@ extension Rollout {
     }
 
     private mutating func advance() -> [Effect] {
+        if wave != nil, view != nil, let skips = skipsOfTaken() { return skips }
+        if let view, let effects = awaitReturnedNodes(view) { return effects }
         guard let wave else { return ending() }
         guard let view else { return [] }
-        if let skips = skipsOfTaken() { return skips }
         if let preparation = preparation(view) { return (hasBegun(wave) ? work(on: wave, view) : []) + preparation }
         if let soakEnd, let effects = soak(until: soakEnd, view) { return effects }
         if !isAdmitted, let end = end(before: wave) { return end }
@@ -28,8 +29,6 @@ extension Rollout {
         var rest = wave
         rest.nodes = count().unrecovered
         let effects = work(on: rest, view)
-        // Nobody else leaves while a node that had come back may be lost.
-        if !lostSince.isEmpty { return effects + losses() }
         let end = finishing(rest, view)
         return effects + (end.isEmpty ? recoveries(in: rest, view) + invitations(beside: rest, view) : end)
     }
@@ -38,12 +37,14 @@ extension Rollout {
         wave.nodes.contains { nodes[$0]?.isCordoned == true || nodes[$0]?.phase == .admitted }
     }
 
-    private mutating func work(on wave: Wave, _ view: LiveCluster) -> [Effect] {
+    mutating func work(on wave: Wave, _ view: LiveCluster) -> [Effect] {
         let failures = overdue(in: wave)
         if !failures.isEmpty { return failures }
         if isShutByWindow { return pause(wave, view) + [wakeUp(for: wave)] }
         var look: WaveLook? = WaveLook(view)
         look?.isShut = wave.nodes.allSatisfy { (nodes[$0]?.isCordoned ?? false) || isThrough($0) }
+        look?.blocksEvictions = evictionBlock != nil
+        look?.isFirstPodExpected = isFirstPodExpected(view)
         let effects = wave.nodes.flatMap { turn(of: $0, on: .goOn, &look) }
         return effects + (effects.isEmpty ? makeWay(in: wave, view) : []) + [wakeUp(for: wave)]
     }
@@ -147,6 +148,7 @@ extension Rollout {
         case .drain: return drain(node, progress, &look)
         case .service:
             let mayBegin = course != .goOn || !progress.awaitsService || isPerforming(on: node)
+            if !mayBegin, look?.blocksEvictions == true || look?.isFirstPodExpected == true { return [] }
             return mayBegin || look?.takePlaceForService(placesForService) == true ? service(node, progress) : []
         case .verify: return look.map { verify(node, $0.view) } ?? []
         case .giveBack:
@@ -183,6 +185,7 @@ extension Rollout {
             let mayGo = outline.returnsNodes || shortfall(in: look.view, nodesAreOut: true) == nil
             return mayGo && volumesToDetach(from: node, look.view) == nil ? [.record(.drained(node: node))] : []
         }
+        if look.blocksEvictions { return [] }
         return evictions(of: evictable.filter { !$0.terminating }, on: node, progress, &look)
     }
 
@@ -244,7 +247,13 @@ extension Rollout {
         var ledger = look.ledger ?? ledger(look.view)
         look.ledger = nil
         defer { look.ledger = ledger }
-        let answers = due.sorted { EvictionPlace($0) < EvictionPlace($1) }.map { ($0, ledger.spend(on: $0)) }
+        let keepsLastPods = keepsLastPods(among: pods, progress, &look)
+        let answers = due.sorted { EvictionPlace($0) < EvictionPlace($1) }.map { pod in
+            let isKept = keepsLastPods && look.lastPods?.isLast(pod) == true
+            let permission = isKept ? .mustStay : ledger.spend(on: pod)
+            if permission == .mayBeEvicted { look.lastPods?.count(evictionOf: pod) }
+            return (pod, permission)
+        }
         let leaving = answers.filter { $0.1 == .mayBeEvicted }
         if !leaving.isEmpty {
             let requests = leaving.map { Effect.evict(node: node, pod: $0.0.id, uid: $0.0.uid) }
@@ -256,6 +265,18 @@ extension Rollout {
         let rest = pods.filter { pod in !due.contains { $0.uid == pod.uid } }.map { others.spend(on: $0) }
         guard (answers.map(\.1) + rest).allSatisfy(\.isHeld) else { return [] }
         return answers.compactMap { lastResort(for: $0, $1, on: node, progress) }
+    }
+
+    /// While a returned node is unproven, other pods go first and test it. If none of them comes to that node, the last
+    /// healthy pods leave too, because no other proof will come.
+    private func keepsLastPods(among pods: [Pod], _ progress: NodeProgress, _ look: inout WaveLook) -> Bool {
+        guard hasUnprovenNodesInService else { return false }
+        let lastPods = look.lastPods ?? LastPodGuard(look.view, leaving: leavingPods(look.view))
+        look.lastPods = lastPods
+        if look.isFirstPodExpected || !progress.leaving.isEmpty { return true }
+        let hasOthers = pods.contains { !lastPods.isLast($0) && !isAwaited($0, progress) }
+        let isEvicting = inFlight.onAnyNode.contains { if case .evict = $0 { true } else { false } }
+        return isEvicting || hasOthers && now < max(progress.since, podChecks.lastEviction) + Self.schedulingTimeout
     }
 
     /// Only pods are left for which the budgets have no room: their operators are asked, and a waiver deletes them last.
@@ -292,8 +313,8 @@ extension Rollout {
         return max(0, most - asked - nodes.values.reduce(0) { $0 + $1.leaving.count })
     }
 
-    private func ledger(_ view: LiveCluster) -> EvictionLedger {
-        // On their way out by this run, asked for or agreed to.
+    /// The pods by UID whose eviction this run has asked for, and those that are down with their nodes.
+    private func leavingPods(_ view: LiveCluster) -> [String: PodID] {
         var leaving = podsDownWithNodes(view)
         for progress in nodes.values { leaving.merge(progress.leaving) { first, _ in first } }
         for effect in inFlight.onAnyNode {
@@ -302,12 +323,16 @@ extension Rollout {
             default: break
             }
         }
-        return EvictionLedger(
+        return leaving
+    }
+
+    private func ledger(_ view: LiveCluster) -> EvictionLedger {
+        EvictionLedger(
             view,
             defaultBudget: outline.defaultBudget,
             waivers: outline.waivers.filter { now < $0.expires },
             before: baseline,
-            leaving: leaving,
+            leaving: leavingPods(view),
             waiting: waitingByNode
         )
     }
@@ -330,7 +355,13 @@ extension Rollout {
 
     func verify(_ node: String, _ view: LiveCluster) -> [Effect] {
         guard outline.returnsNodes else { return [.record(.verified(node: node))] }
-        return returnGap(of: node, view) == nil ? [.record(.verified(node: node))] : []
+        // A process may have died between the failure of a returned node and its cordon.
+        if nodes[node]?.hasFailedInService == true, nodes[node]?.isCordoned == false { return [.cordon(node: node)] }
+        switch returnGap(of: node, view) {
+        case nil: return [.record(.verified(node: node))]
+        case .probePod: return wantsProbe(on: node) ? [.probe(node: node)] : []
+        default: return []
+        }
     }
 
     /// What the node must have ready: where nothing was measured, it is still to have no taint that says otherwise.
@@ -352,6 +383,12 @@ struct WaveLook {
     var isShut = false
     /// One account for the whole wave, as two of its nodes may have pods of one workload; nil before the first pod.
     var ledger: EvictionLedger?
+    /// A maintained node may be broken: no pod is evicted, and no node gets its first step.
+    var blocksEvictions = false
+    /// A pod is about to test an unproven node: no node gets its first step.
+    var isFirstPodExpected = false
+    /// One count for the whole wave; nil until it is needed.
+    var lastPods: LastPodGuard?
     /// How many more nodes may be serviced; nil before the first that asks.
     private var places: Int?
 
@@ -387,7 +424,8 @@ extension Effect {
     /// Its outcome belongs to the present wave.
     fileprivate var holdsWave: Bool {
         switch self {
-        case .prepare, .cordon, .evict, .delete, .perform, .undo, .uncordon, .invite, .inherit, .evacuate, .deleteNode:
+        case .prepare, .cordon, .evict, .delete, .perform, .undo, .uncordon, .invite, .inherit, .evacuate, .deleteNode,
+            .probe:
             true
         default: false
         }

@@ -65,13 +65,19 @@ extension Rollout {
     /// A failed node goes back to service where nothing of its playbook has begun, or where all of it can be taken back
     /// and the policy says so; else it stays as it is, for somebody to look at.
     func settleFailed(_ node: String, _ progress: NodeProgress, _ view: LiveCluster) -> [Effect] {
-        guard progress.isCordoned, progress.failure?.phase != .returning, progress.remark == nil else { return [] }
-        if isTouching(node) { return [] }
+        guard progress.failure?.phase != .returning, progress.remark == nil, !isTouching(node) else { return [] }
+        if progress.hasFailedInService { return isolate(node, progress, view) }
+        guard progress.isCordoned else { return [] }
         // Where its service has begun, only the policy gives it back.
         if progress.isUntouched {
-            return progress.isStepUndone && !outline.undoesFailures ? [] : [.uncordon(node: node)]
+            if progress.isStepUndone, !outline.undoesFailures { return [] }
+            guard needsProbe(progress) else { return [.uncordon(node: node)] }
+            return wantsProbe(on: node) ? [.probe(node: node)] : []
         }
-        guard outline.undoesFailures, let step = openSteps(progress).last else { return [] }
+        let steps = openSteps(progress)
+        guard outline.undoesFailures, let step = steps.last else { return [] }
+        // A step without an undo would count as taken back, and a broken node would return to service.
+        guard steps.allSatisfy(outline.undoable[node, default: []].contains) else { return [] }
         return obstacleToReturn(of: node, progress, view) == nil ? [.undo(node: node, step: step)] : []
     }
 }

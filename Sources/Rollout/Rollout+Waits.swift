@@ -23,8 +23,10 @@ extension Rollout {
         case .servicing:
             let steps = outline.steps[node, default: []]
             guard progress.stepsDone < steps.count else { return nil }
-            if progress.awaitsService, !isPerforming(on: node), placesForService(view) <= 0 {
-                return Wait("another node has to return first", since: progress.since)
+            if progress.awaitsService, !isPerforming(on: node) {
+                if let startBlock { return startBlock }
+                if isFirstPodExpected(view) { return Wait("its pods have to get a node first", since: progress.since) }
+                if placesForService(view) <= 0 { return Wait("another node has to return first", since: progress.since) }
             }
             let name = "step \(progress.stepsDone + 1) of \(steps.count), \u{201C}\(steps[progress.stepsDone])\u{201D}"
             return Wait(progress.rebootedFrom == nil ? name : "\(name): the machine reboots", since: progress.since)
@@ -44,6 +46,7 @@ extension Rollout {
     /// nodes are back. Nil where its nodes are at work.
     package func wait() -> Wait? {
         guard conclusion == nil, let wave, let view else { return nil }
+        if opening == nil, let startBlock { return startBlock }
         let began = waitingSince ?? workedAt ?? now
         if let node = beingPrepared.first {
             let others = beingPrepared.count > 1 ? " and \((beingPrepared.count - 1).counted("other node"))" : ""
@@ -56,10 +59,6 @@ extension Rollout {
         guard isAdmitted else {
             return holding.map { Wait($0, since: began) }
                 ?? doubt.map { Wait("wave \(wave.number) cannot start yet: \($0)", since: began, until: proofDeadline) }
-        }
-        if let (node, since) = lostSince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
-            let limit = gaps.end(of: Self.patienceForReturned, since: since)
-            return Wait("\(node) was back in service, and is not Ready now", since: since, until: limit)
         }
         guard wave.nodes.allSatisfy({ isThrough($0) }), let short = lastingShortfall(in: view) else { return nil }
         let back = wave.nodes.compactMap { nodes[$0]?.since }.max() ?? began
@@ -92,6 +91,7 @@ extension Rollout {
         if let (pod, since) = refused.min(by: { $0.since < $1.since }) {
             return wait("\(pod.id): \(progress.refusals[pod.uid] ?? "its eviction is refused")", since: since)
         }
+        if !pods.isEmpty, let startBlock { return startBlock }
         if let pod = pods.first { return wait(obstacle(to: pod, progress, view)) }
         if let other = wave?.nodes.first(where: { nodes[$0]?.phase == .admitted && nodes[$0]?.isCordoned == false }) {
             return wait("\(other) has to be cordoned first")

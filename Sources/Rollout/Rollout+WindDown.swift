@@ -23,7 +23,11 @@ extension Rollout {
             return overduePod(progress)
         case .verifying where now > verificationDeadline(progress):
             // What is well by now is not late, whatever the clock says.
-            return returnGap(of: node, view)?.text(after: outline.deadlines.nodeReady)
+            let gap = returnGap(of: node, view)
+            if case .staleReady = gap { return nil }
+            // The probe pod may have been created only now, so it gets the time that a slow one has.
+            if case .probePod = gap, now < probeDeadline(of: node, progress) { return nil }
+            return gap?.text(after: outline.deadlines.nodeReady)
         default: return nil
         }
     }
@@ -42,6 +46,11 @@ extension Rollout {
 
     func verificationDeadline(_ progress: NodeProgress) -> Instant {
         gaps.end(of: outline.deadlines.nodeReady, since: progress.since)
+    }
+
+    private func probeDeadline(of node: String, _ progress: NodeProgress) -> Instant {
+        let limit = min(Self.slowProbe, outline.deadlines.nodeReady)
+        return gaps.end(of: limit, since: podChecks.probes[node]?.since ?? verificationDeadline(progress))
     }
 
     private func drainObstacle(on node: String, _ progress: NodeProgress) -> String {
@@ -80,8 +89,9 @@ extension Rollout {
 
     /// When to look again although nothing happened: the next retry or deadline.
     func wakeUp(for wave: Wave) -> Effect {
-        var moments: [Instant] = []
-        for progress in wave.nodes.compactMap({ nodes[$0] }) {
+        var moments = podCheckDeadlines
+        for node in wave.nodes {
+            guard let progress = nodes[node] else { continue }
             moments += progress.retryAt.values
             switch progress.phase {
             case .admitted, .draining:
@@ -90,7 +100,10 @@ extension Rollout {
                     moments += progress.leavingSince.values.map { gaps.end(of: limit, since: $0) }
                 }
                 if let end = jobsEnd(for: progress) { moments.append(end) }
-            case .verifying: moments.append(verificationDeadline(progress))
+                if !podChecks.unprovenNodes.isEmpty { moments.append(progress.since + Self.schedulingTimeout) }
+            case .verifying:
+                moments += [verificationDeadline(progress), probeDeadline(of: node, progress)]
+                if let seen = view?.node(node), let end = endOfStaleReady(seen, progress) { moments.append(end) }
             case .returned, .skipped, .failed:
                 moments.append(gaps.end(of: outline.deadlines.recover, since: progress.since))
             default: break

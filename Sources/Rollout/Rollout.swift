@@ -79,6 +79,8 @@ package struct Rollout: Sendable {
     var arrivals: [String: Arrivals] = [:]
     /// Since when a node that had come back has not been Ready.
     var lostSince: [String: Instant] = [:]
+    /// The checks that nodes start pods after their maintenance.
+    var podChecks = PodChecks()
     /// Nodes of the run that the cluster has shown cordoned since the run did that.
     var closed: Set<String> = []
     /// Nodes that an earlier process of the run had, until it is known whose they are.
@@ -110,6 +112,8 @@ package struct Rollout: Sendable {
         case uninvited
         /// The node's next step begins on its machine: from here on it may be half done.
         case began(node: String)
+        /// The node's probe pod has not started yet, for this reason.
+        case probeWaits(node: String, reason: String)
         /// The effect was given up, and nothing came of it.
         case dropped(Effect)
         case observed(Cluster)
@@ -143,6 +147,8 @@ package struct Rollout: Sendable {
             postponeInvitations()
             rest()
         case .began(let node): nodes[node]?.stepBegan = true
+        case .probeWaits(let node, let reason):
+            podChecks.probes[node, default: PodChecks.Probe(since: now, reason: reason)].reason = reason
         case .dropped(let effect): inFlight.remove(effect)
         case .observed(let cluster):
             replicas.extend(by: gaps.end(at: now))
@@ -160,6 +166,7 @@ package struct Rollout: Sendable {
                 watchReturned(node.name)
                 watchCordon(node.name)
             }
+            if case .nodeGone(let node) = change { watchReturned(node) }
             if case .pod(let pod) = change, let node = pod.node {
                 watchArrivals(on: node)
                 if pod.isHealthy { reconsiderInvitations() }

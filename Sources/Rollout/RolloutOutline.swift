@@ -59,6 +59,8 @@ package struct RolloutOutline: Hashable, Sendable {
     /// How long a wave of one round is expected to take, and each further round; of matter for the windows only.
     package var expected: ExpectedTimes
     package var deadlines: Deadlines
+    /// Nil if the run does not check that nodes start pods after their maintenance, as in a rehearsal.
+    package var podCheck: PodCheck?
 
     package init(
         waves: [Wave],
@@ -117,6 +119,14 @@ package struct RolloutOutline: Hashable, Sendable {
         self.expected = expected
         self.deadlines = deadlines
     }
+}
+
+/// What the check that a node starts pods needs to know of the orchestrator.
+package struct PodCheck: Hashable, Sendable {
+    /// How long a node can still be shown as Ready after its agent or its container runtime has stopped.
+    package var notReadyDelay: Duration
+
+    package init(notReadyDelay: Duration) { self.notReadyDelay = notReadyDelay }
 }
 
 /// When nodes of waves to come start.

@@ -5,6 +5,8 @@ import Ports
 extension SwarmCluster: Backend {
     package var system: String { "Docker Swarm" }
     package var clusterName: String { "swarm" }
+    /// A manager marks a node as down after three missed heartbeats of 5 s (`--dispatcher-heartbeat`).
+    package var notReadyDelay: Duration { .seconds(20) }
 
     package func identity() async throws -> String? { try await read("/swarm")?["ID"].text }
 

@@ -245,6 +245,7 @@ package struct Launch: Sendable {
             register: site.backend.register,
             deadNodes: run.offNode?.site,
             quorum: quorum,
+            probePods: site.backend.probePods,
             switchOver: settings.switchOver?.switchOver,
             report: report
         )

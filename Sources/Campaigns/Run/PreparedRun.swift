@@ -48,13 +48,15 @@ struct PreparedRun {
             skipsMissing: !choice.isNew
         )
         let measured = await PlanHistory(playbook: plan.playbook).measured { site.journal }
-        outline = RolloutOutline(
+        var outline = RolloutOutline(
             plan,
             machines.jobs,
             rules,
             launch.settings.timeouts,
             expecting: measured.estimates()
         )
+        outline.podCheck = PodCheck(notReadyDelay: site.backend.notReadyDelay)
+        self.outline = outline
         (self.choice, self.offNode, inputs) = (choice, offNode, work.openInputs)
         let steps = machines.jobs.byNode.mapValues { job in
             Set(job.steps.indices.filter { !job.steps[$0].uploads.isEmpty })

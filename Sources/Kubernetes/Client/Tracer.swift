@@ -69,6 +69,7 @@ final class Tracer: Sendable {
     func changes(of type: ObjectType, gone: Bool, _ cursor: inout JSONCursor) throws -> [ClusterChange] {
         let start = cursor
         let object = try ClusterObject(type, &cursor, SharedParts())
+        if case .pod(let pod, _) = object, pod.isProbePod { return [] }
         let servers = gone ? [:] : object.servers(from: start)
         if case .lease(let lease) = object, lease.isOurs { fence?.saw(gone ? "" : lease.holder) }
         return known.withLock { $0.changes(by: object, gone: gone) + $0.changes(by: servers) }

@@ -73,7 +73,9 @@ struct ObjectCollector: Sendable {
         let version = recent.hasAuthor ? noteVersion(type, cursor) : nil
         let start = cursor
         if recent.isKnown {
-            add(try ClusterObject(type, &cursor, shared), from: start, shared)
+            let object = try ClusterObject(type, &cursor, shared)
+            if case .pod(let pod, _) = object, pod.isProbePod { return }
+            add(object, from: start, shared)
         } else {
             if type.kind == "ConfigMap" { evidence.readConfiguration(cursor) }
             try cursor.skip()

@@ -120,8 +120,13 @@ extension Pod {
         _ shared: SharedParts,
         _ reading: inout PodReading
     ) throws {
+        var hasAddress = false
+        defer { isPendingWithAddress = hasAddress && phase == .pending }
         try cursor.object { cursor, key in
             switch key {
+            case "podIP":
+                hasAddress = true
+                try shared.skip(&cursor)
             case "phase": phase = try shared.text(&cursor).flatMap(Phase.init(rawValue:)) ?? .unknown
             case "nominatedNodeName": nominatedNode = try cursor.scalar().flatMap { $0.isEmpty ? nil : $0 }
             case "qosClass":

@@ -98,7 +98,8 @@ extension ReportPage {
         let rows = report.runs.enumerated().map { place, run -> Markup in
             let path = "runs.\(place)"
             let notReady = [false, true].map { run.nodesNotReady?.summary(inMaintenance: $0).map(page.tell) }
-            let remarks = ([run.reason.map(page.tell), run.leftOut.words, run.undone] + notReady).compactMap(\.self)
+            let outcome = [run.reason.map(page.tell), run.leftOut.words, run.undone, run.unproven.map(page.tell)]
+            let remarks = (outcome + notReady).compactMap(\.self)
             return """
                 <th scope="row" class="l">\(page.tell(run.title))<span class="sub" translate="no">\(run.id), \(run.startedBy)</span>\
                 \(remarks.map { "<span class=\"sub\" translate=\"no\">\($0)</span>" as Markup }.joined)</th>\

@@ -63,7 +63,18 @@ package enum KoreanPhrases {
         Phrase("its wave's proof is next", "웨이브를 시작해도 되는지 곧 확인합니다"),
         Phrase("its wave has not begun", "웨이브가 아직 시작되지 않았습니다"),
         Phrase("…; no process is at work on it", "$1 (지금 실행 중인 프로세스가 없습니다)"),
-        Phrase("its service is done; it must be Ready, at its version", "점검 완료. 노드가 Ready이고 맞는 버전인지 확인합니다"),
+        Phrase(
+            "its service is done; it must be Ready, at its version, and start a pod",
+            "점검 완료. 노드가 Ready이고 맞는 버전이며 파드를 시작하는지 확인합니다"
+        ),
+        Phrase("not Ready yet: …", "아직 Ready가 아닙니다: $1"),
+        Phrase("no pod has started there yet", "아직 시작된 파드가 없습니다"),
+        Phrase("no pod has started there yet: …", "아직 시작된 파드가 없습니다: $1"),
+        Phrase("done; no pod has started there yet", "완료. 아직 시작된 파드가 없습니다"),
+        Phrase("it has to stay Ready for a while after its last step", "마지막 단계 후 한동안 Ready 상태를 유지해야 합니다"),
+        Phrase("… has to start a pod first", "$1 노드가 먼저 파드를 시작해야 합니다"),
+        Phrase("… has to start on … first", "$1 파드가 먼저 $2 노드에서 시작되어야 합니다"),
+        Phrase("its pods have to get a node first", "이 노드의 파드가 먼저 다른 노드에 배치되어야 합니다"),
         Phrase("verified; it is about to go back to service", "확인 완료. 곧 서비스에 복귀합니다"),
         Phrase(
             "back in service; its wave ends once the workloads are as healthy as before",
@@ -218,6 +229,13 @@ package enum KoreanPhrases {
         Phrase("NotReady outside their maintenance: …", "점검 중이 아닐 때 NotReady였던 노드: $1"),
         Phrase("NotReady during their maintenance: …", "점검 중 NotReady였던 노드: $1"),
         Phrase("…: reboots", "$1: 재부팅합니다"),
+        Phrase("…: starts pods: the probe pod has started", "$1: 파드를 시작할 수 있습니다: 확인용 파드가 시작되었습니다"),
+        Phrase("…: starts pods: … has started", "$1: 파드를 시작할 수 있습니다: $2 파드가 시작되었습니다"),
+        Phrase(
+            "…: no probe pod, so the first pod that starts there is the proof: …",
+            "$1: 확인용 파드를 만들 수 없어, 처음 시작되는 파드로 확인합니다: $2"
+        ),
+        Phrase("not proven to run pods, as none has started there: …", "시작된 파드가 없어 파드 실행이 확인되지 않은 노드: $1"),
         Phrase("…: verified", "$1: 확인 완료"),
         Phrase("…: uncordoned, back in service after …", "$1: 코든 해제, $2 만에 서비스에 복귀했습니다"),
         Phrase("…: uncordoned, back in service", "$1: 코든 해제, 서비스에 복귀했습니다"),

@@ -23,6 +23,8 @@ extension PeriodReport {
         package var leftOut: [LeftOut]
         /// Every node that turned NotReady during the run; absent if none did.
         package var nodesNotReady: [NotReadyPeriod]?
+        /// Nodes that are back in service although no pod has started on them; absent if there is none.
+        package var nodesUnproven: [String]?
         package var evictions: Int
         package var refusals: Int
         /// Attempts at steps beyond each one's first.
@@ -106,6 +108,7 @@ extension RunAccount {
             failed: stories.count { $0.state == .failed },
             leftOut: LeftOut.all(of: plan, events).filter { focus.includes(node: $0.node) },
             nodesNotReady: nodesNotReady(about: focus),
+            nodesUnproven: stories.unprovenNodes,
             evictions: evicted,
             refusals: moves.count { if case .evictionRefused = $0.event { true } else { false } },
             retries: stories.flatMap(\.stepTimes).reduce(0) { $0 + max(0, $1.report.attempts - 1) },

@@ -77,6 +77,13 @@ extension PeriodReport.Run {
         return open.isEmpty ? nil : "not done: \(open.prefix(3).joined(separator: ", "))\(rest)"
     }
 
+    var unproven: String? {
+        nodesUnproven.map { nodes in
+            let rest = nodes.count > 5 ? " (+\(nodes.count - 5))" : ""
+            return "not proven to run pods, as none has started there: \(nodes.prefix(5).joined(separator: ", "))\(rest)"
+        }
+    }
+
     /// A node's state. Nothing goes on any more once the run has ended.
     func word(for service: PeriodReport.Service) -> String {
         let isAtWork = [.admitted, .draining, .servicing, .verifying, .returning].contains(service.state)

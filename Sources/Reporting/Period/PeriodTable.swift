@@ -42,7 +42,7 @@ package enum PeriodTable {
                 ("\(run.headline) in \(length(run.seconds)), and workloads were down for \(length(down))", .bold),
                 before.isEmpty ? nil : ("\(who): \(names(before.map(\.workload)))", .warning),
                 run.reason.map { ("it stopped: \($0)", .warning) }, run.undone.map { ($0, .warning) },
-                run.leftOut.words.map { ($0, .warning) },
+                run.leftOut.words.map { ($0, .warning) }, run.unproven.map { ($0, .warning) },
                 run.nodesNotReady?.summary(inMaintenance: false).map { ($0, .warning) },
                 run.nodesNotReady?.summary(inMaintenance: true).map { ($0, .plain) },
                 ("\(run.id) on \(report.cluster) by \(run.startedBy), \(times(period, page))", .dim),

@@ -47,7 +47,7 @@ package struct RunLines {
     private func isDetail(_ event: Event) -> Bool {
         if scope == .node { return false }
         switch event {
-        case .cordoned, .verified, .evictionAdmitted: return true
+        case .cordoned, .verified, .evictionAdmitted, .podStarted(_, nil): return true
         case .prepared(_, let steps): return steps.isEmpty
         case .evictionRefused, .drained, .rebooting, .joined: return scope == .nodesInTable
         case .nodeNotReady(_, _, let inMaintenance): return scope == .nodesInTable && inMaintenance
@@ -76,6 +76,9 @@ package struct RunLines {
         case .drained(let node): "\(node): drained"
         case .rebooting(let node, _, _): "\(node): reboots"
         case .stepFinished(let node, _, let report): step(report, on: node)
+        case .podStarted(let node, let pod): "\(node): starts pods: \(pod.map { "\($0)" } ?? "the probe pod") has started"
+        case .probeUnavailable(let node, let reason):
+            reason.map { "\(node): no probe pod, so the first pod that starts there is the proof: \($0)" }
         case .verified(let node): "\(node): verified"
         case .uncordoned(let node): "\(node): uncordoned, back in service"
         case .retired(let node): "\(node): left service for good, and stays cordoned"
