@@ -20,7 +20,7 @@ extension Rollout {
         guard let view else { return [] }
         if let preparation = preparation(view) { return (hasBegun(wave) ? work(on: wave, view) : []) + preparation }
         if let soakEnd, let effects = soak(until: soakEnd, view) { return effects }
-        if !isAdmitted, let end = end(before: wave) { return end }
+        if !isAdmitted, let effects = end(before: wave) ?? replaceCanary(before: wave, view) { return effects }
         guard isAdmitted else {
             let start = awaitWindow(for: wave, view) ?? awaitGates(before: wave) ?? awaitProof(of: wave)
             // An interrupted run has begun with some of the nodes, which do not wait for the others.

@@ -16,6 +16,8 @@ package struct Rollout: Sendable {
     package internal(set) var waitingForNode: [WorkloadID: Int] = [:]
     /// Until when the canary wave before the present one is watched.
     package internal(set) var soakEnd: Instant?
+    /// How many nodes the plan has in canary waves, by the version of these waves.
+    let canarySizes: [Version?: Int]
     package internal(set) var isAdmitted = false
     /// Nodes on which everything is done that the playbook does before they leave service.
     package internal(set) var prepared: Set<String> = []
@@ -97,6 +99,7 @@ package struct Rollout: Sendable {
 
     package init(_ outline: RolloutOutline) {
         self.outline = outline
+        canarySizes = outline.waves.filter(\.isCanary).reduce(into: [:]) { $0[$1.version, default: 0] += $1.nodes.count }
         nodes = Dictionary(
             outline.waves.flatMap(\.nodes).map { ($0, NodeProgress()) },
             uniquingKeysWith: { first, _ in first }
