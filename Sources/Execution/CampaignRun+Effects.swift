@@ -119,7 +119,8 @@ extension CampaignRun {
 
     private func cordon(_ node: String) async throws -> [Event] {
         let wasOut = rollout.nodes[node]?.isCordoned == true
-        if !wasOut, rollout.nodes[node]?.hasFailedInService != true, let reason = try await objectionOfMachine(of: node) {
+        if !wasOut, rollout.nodes[node]?.hasFailedInService != true, let reason = try await objectionOfMachine(of: node)
+        {
             return [.skipped(node: node, because: reason)]
         }
         do {

@@ -173,7 +173,9 @@ extension Rollout {
         for node in wave?.nodes ?? [] where [.returned, .recovered].contains(nodes[node]?.phase) {
             nodes[node]?.enter(.recovered, at: instant)
         }
-        if let wave, wave.isCanary, !maintainedNodes(of: wave).isEmpty, outline.soak > .zero { soakEnd = instant + outline.soak }
+        if let wave, wave.isCanary, !maintainedNodes(of: wave).isEmpty, outline.soak > .zero {
+            soakEnd = instant + outline.soak
+        }
         waveIndex += 1
         beginNewVisits()
         workedAt = nil

@@ -26,7 +26,9 @@ extension Rollout {
             if progress.awaitsService, !isPerforming(on: node) {
                 if let startBlock { return startBlock }
                 if isFirstPodExpected(view) { return Wait("its pods have to get a node first", since: progress.since) }
-                if placesForService(view) <= 0 { return Wait("another node has to return first", since: progress.since) }
+                if placesForService(view) <= 0 {
+                    return Wait("another node has to return first", since: progress.since)
+                }
             }
             let name = "step \(progress.stepsDone + 1) of \(steps.count), \u{201C}\(steps[progress.stepsDone])\u{201D}"
             return Wait(progress.rebootedFrom == nil ? name : "\(name): the machine reboots", since: progress.since)

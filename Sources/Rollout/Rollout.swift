@@ -99,7 +99,9 @@ package struct Rollout: Sendable {
 
     package init(_ outline: RolloutOutline) {
         self.outline = outline
-        canarySizes = outline.waves.filter(\.isCanary).reduce(into: [:]) { $0[$1.version, default: 0] += $1.nodes.count }
+        canarySizes = outline.waves.filter(\.isCanary).reduce(into: [:]) {
+            $0[$1.version, default: 0] += $1.nodes.count
+        }
         nodes = Dictionary(
             outline.waves.flatMap(\.nodes).map { ($0, NodeProgress()) },
             uniquingKeysWith: { first, _ in first }

@@ -100,6 +100,19 @@ struct DigestTests {
         #expect(taken.baseline == [web: 3])
     }
 
+    @Test(arguments: [false, true])
+    func `a machine that takes over knows which nodes have not started a pod yet`(hasStarted: Bool) throws {
+        let outline = RolloutOutline([["a"], ["b"]], steps: [])
+        var events: [Event] = [
+            .waveAdmitted(wave: 1, healthy: []), .cordoned(node: "a"), .drained(node: "a"),
+            .probeUnavailable(node: "a", reason: "no right"), .verified(node: "a"), .uncordoned(node: "a"),
+            .waveFinished(wave: 1),
+        ]
+        if hasStarted { events.append(.podStarted(node: "a", pod: PodID(namespace: "shop", name: "web-1"))) }
+        let kept = try Self.kept(events.map { RecordedEvent(at: Voyage.start, event: $0) }, of: outline)
+        #expect((Self.fold(kept.story, outline).nodes["a"]?.podProof == .awaitsFirstPod) == !hasStarted)
+    }
+
     @Test func `the state of 5,000 nodes and 4,000 workloads fits into a ConfigMap all the way`() throws {
         let names = (1...5000).map { "rack-12-machine-\(10_000 + $0)" }
         let waves = stride(from: 0, to: 5000, by: 250).map { Array(names[$0..<$0 + 250]) }

@@ -32,7 +32,7 @@ enum Examples {
         .verified(node: "w-1"),
         .uncordoned(node: "w-1"),
         .waveFinished(wave: 1),
-        .nodeFailed(node: "w-2", phase: .draining, reason: "30 min are over", code: nil),
+        .nodeFailed(node: "w-2", phase: .draining, reason: "30 min are over"),
         .interrupted,
         .halted(reason: "w-2: 30 min are over", code: nil),
         .resumed,
@@ -52,6 +52,10 @@ enum Examples {
         .gateOpened(gate: "errors", place: .wave(2)),
         .gateClosed(gate: "errors", place: .campaign, reason: "2, not below 1"),
         .foundOpen(node: "w-1"),
+        .podStarted(node: "w-1", pod: pod),
+        .probeUnavailable(node: "w-1", reason: "no right"),
+        .nodeNotReady(node: "w-1", message: "no status", inMaintenance: false),
+        .nodeReadyAgain(node: "w-1"),
     ]
 
     static let effects: [Effect] = [
@@ -67,6 +71,7 @@ enum Examples {
         .wake(at: at(9)),
         .conclude(.finished),
         .conclude(.halted(reason: "w-2 failed")),
+        .probe(node: "w-1"),
     ]
 
     static let samples: [HealthSample] = [

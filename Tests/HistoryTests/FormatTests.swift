@@ -52,6 +52,10 @@ struct FormatTests {
         #"{"gateOpened":{"gate":"errors","place":{"wave":{"_0":2}}}}"#,
         #"{"gateClosed":{"gate":"errors","place":{"campaign":{}},"reason":"2, not below 1"}}"#,
         #"{"foundOpen":{"node":"w-1"}}"#,
+        #"{"podStarted":{"node":"w-1","pod":"shop/web-0"}}"#,
+        #"{"probeUnavailable":{"node":"w-1","reason":"no right"}}"#,
+        #"{"nodeNotReady":{"inMaintenance":false,"message":"no status","node":"w-1"}}"#,
+        #"{"nodeReadyAgain":{"node":"w-1"}}"#,
     ]
 
     private static let effects = [
@@ -67,5 +71,6 @@ struct FormatTests {
         #"{"wake":{"at":1700000009000}}"#,
         #"{"conclude":{"_0":{"finished":{}}}}"#,
         #"{"conclude":{"_0":{"halted":{"reason":"w-2 failed"}}}}"#,
+        #"{"probe":{"node":"w-1"}}"#,
     ]
 }

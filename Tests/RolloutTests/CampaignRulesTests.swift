@@ -39,6 +39,32 @@ struct CampaignRulesTests {
         #expect(machine.look(after: .seconds(1)) == [.prove(wave: 2)])
     }
 
+    private static let newCanary = [
+        PlannedWave(rounds: 1, nodes: ["b"], isCanary: true), PlannedWave(rounds: 1, nodes: ["c"]),
+    ]
+
+    @Test(arguments: [
+        [Event.skipped(node: "a", because: .unreachable("no answer"))], [.skipped(node: "a", because: .notNeeded)],
+        [.failed(.waiting, "no disk space")],
+    ])
+    func `a canary that was not maintained is replaced before a wider wave starts`(events: [Event]) {
+        var machine = Machine([["a"], ["b", "c"]]) { ($0.waves[0].isCanary, $0.soak) = (true, .seconds(60)) }
+        machine.replay(events + [.waveFinished(wave: 1)])
+        let reason = "the canary lacks 1 maintained node, so b goes first"
+        let replanned = Event.replanned(reason: reason, waves: Self.newCanary)
+        #expect(machine.look() == [.record(replanned)])
+        #expect(machine.record(replanned) == [.prove(wave: 2)])
+        #expect(machine.play(wave: 2, on: "b").allSatisfy { $0 != .prove(wave: 3) })
+        #expect(machine.look(after: .seconds(60)) == [.prove(wave: 3)])
+    }
+
+    @Test func `a canary that a new plan has dropped comes back`() {
+        var machine = Machine([["a"], ["b", "c"]]) { $0.waves[0].isCanary = true }
+        machine.replay([.replanned(reason: "less room", waves: [PlannedWave(rounds: 1, nodes: ["b", "c"])])])
+        let reason = "the canary lacks 1 maintained node, so b goes first"
+        #expect(machine.look() == [.record(.replanned(reason: reason, waves: Self.newCanary))])
+    }
+
     // MARK: Several versions
 
     @Test func `a node that comes again for a further version is cordoned and served again`() {

@@ -9,6 +9,9 @@ extension PracticeCluster {
             default: throw .unauthorized
             }
         }
+        if faults.forbidsPodCreation, request.method == "POST", case .collection(.pod, _) = route {
+            try refuse("practice", request, route)
+        }
         if let start = faults.rolesKnownFrom, now < start { try refuse("practice", request, route) }
     }
 

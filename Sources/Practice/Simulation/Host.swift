@@ -8,6 +8,10 @@ struct Host: Sendable {
     var nextBootID: String?
     /// Counts the departures: an event of an earlier one no longer holds.
     var departures = 0
+    /// The network plugin is broken: the node stays Ready, but its new pods stay Pending.
+    var hasBrokenNetwork = false
+    /// Pod starts that wait for the network plugin.
+    var blockedStarts: [PracticeEvent] = []
     /// Kubelet events that wait for the machine.
     var waiting: [PracticeEvent] = []
 }

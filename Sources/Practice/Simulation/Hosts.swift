@@ -12,6 +12,14 @@ extension PracticeCluster {
         report(name, ready: ready ? "True" : "False")
     }
 
+    /// Breaks or repairs the node's network plugin. The node stays Ready, and its running pods keep running.
+    package mutating func setPodNetwork(node name: String, works: Bool) {
+        hosts[name, default: Host()].hasBrokenNetwork = !works
+        guard works else { return }
+        for start in hosts[name]?.blockedStarts ?? [] { after(.zero, start) }
+        hosts[name]?.blockedStarts = []
+    }
+
     /// The machine goes down and is back after `duration` with a new boot ID: meanwhile the node and its pods are not
     /// ready, afterwards every container has been restarted.
     package mutating func reboot(node name: String, duration: Duration) {

@@ -16,6 +16,11 @@ extension PracticeCluster {
         guard let facts = current(key, uid: uid), facts.isActive, facts.phase == .pending,
             !isHeld(.podStarts(key, uid: uid), on: facts.node)
         else { return }
+        if let node = facts.node, hosts[node]?.hasBrokenNetwork == true {
+            hosts[node]?.blockedStarts.append(.podStarts(key, uid: uid))
+            update(.pod, key) { $0.setContainers(running: nil, ready: false) }
+            return
+        }
         let address = facts.node.flatMap { nodeAddress($0) } ?? ""
         addressCounter += 1
         let podAddress = "10.128.\(addressCounter / 250 % 250).\(addressCounter % 250 + 1)"

@@ -81,6 +81,8 @@ package struct PracticeFaults: Sendable {
     package var overloadedRequests: Int?
     /// Until then the server has just started and knows no roles yet: it refuses everybody everything with a 403.
     package var rolesKnownFrom: Instant?
+    /// Clients have no right to create pods.
+    package var forbidsPodCreation = false
     /// The text of a 500 for every request that writes.
     package var writesFail: String?
 

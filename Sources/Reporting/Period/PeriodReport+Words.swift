@@ -80,7 +80,8 @@ extension PeriodReport.Run {
     var unproven: String? {
         nodesUnproven.map { nodes in
             let rest = nodes.count > 5 ? " (+\(nodes.count - 5))" : ""
-            return "not proven to run pods, as none has started there: \(nodes.prefix(5).joined(separator: ", "))\(rest)"
+            return
+                "not proven to run pods, as none has started there: \(nodes.prefix(5).joined(separator: ", "))\(rest)"
         }
     }
 

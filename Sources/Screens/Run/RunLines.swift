@@ -76,7 +76,8 @@ package struct RunLines {
         case .drained(let node): "\(node): drained"
         case .rebooting(let node, _, _): "\(node): reboots"
         case .stepFinished(let node, _, let report): step(report, on: node)
-        case .podStarted(let node, let pod): "\(node): starts pods: \(pod.map { "\($0)" } ?? "the probe pod") has started"
+        case .podStarted(let node, let pod):
+            "\(node): starts pods: \(pod.map { "\($0)" } ?? "the probe pod") has started"
         case .probeUnavailable(let node, let reason):
             reason.map { "\(node): no probe pod, so the first pod that starts there is the proof: \($0)" }
         case .verified(let node): "\(node): verified"
