@@ -41,6 +41,25 @@ struct AccessTests {
         #expect(try back.value?.name == "n1")
     }
 
+    @Test(arguments: [StubAnswer.forbidden, .badToken])
+    func `a server that is starting gives no advice about roles or tokens`(refusal: StubAnswer) async throws {
+        try await StubAPI.withClient(["GET /readyz": [.json("ok"), refusal]]) { client, _ in
+            #expect(try await client.isReady())
+            let error = try #require(await #expect(throws: ControlError.self) { try await client.isReady() })
+            #expect(error.kind == "unreachable" && error.description.contains("the API server may be starting"))
+            #expect(!error.description.contains("bind a role") && !error.description.contains("new token"))
+        }
+    }
+
+    @Test func `the first use of a right waits too, while the server refuses what it allowed before`() async throws {
+        let script: Script = ["GET /readyz": [.json("ok"), .forbidden], Self.get: [.forbidden, Self.node]]
+        let call = try await StubAPI.call(script) { client in
+            for _ in 0..<2 { _ = try? await client.isReady() }
+            return try await client.readNode("n1")
+        }
+        #expect(try call.value?.name == "n1")
+    }
+
     @Test func `a refusal of the object itself is no matter of rights`() async throws {
         let quota = #"{"kind":"Status","reason":"Forbidden","message":"exceeded quota: pods=1","code":403}"#
         let call = try await StubAPI.call([Self.get: [Self.node, .json(quota, status: 403)]]) { client in

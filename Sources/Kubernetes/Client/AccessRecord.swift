@@ -43,6 +43,8 @@ final class AccessRecord: Sendable {
             let began = record.doubts[key] ?? now
             if record.verdicts[key] ?? isRecent, now < began + Self.patience {
                 record.doubts[key] = began
+                // Behind a load balancer, this refusal can be the only sign that a server has restarted.
+                if record.verdicts[key] == true { record.lastAbsence = now }
                 return true
             }
             record.doubts[key] = nil
@@ -71,8 +73,9 @@ extension APITransport.Answer {
         guard let isAllowed else { return }
         if isAllowed { return record.allowed(request.purpose) }
         guard record.mayPass(status == 401 ? nil : request.purpose, at: now) else { return }
-        var setback = APIStatus(self).setback(request, at: server)
-        (setback.mayPass, setback.isRefusal) = (true, true)
-        throw setback
+        let line =
+            "\(server): \(status) for \u{201C}\(request.purpose)\u{201D}: the API server may be starting, and refuses "
+            + "requests until it has loaded its users and roles"
+        throw Setback(error: .unreachable(line), mayPass: true, isRefusal: true)
     }
 }
