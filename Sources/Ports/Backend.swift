@@ -17,6 +17,10 @@ package protocol Backend: ClusterControl {
     ///
     /// - Throws: `ControlError` where it does not answer.
     func isReady() async throws -> Bool
+    /// Returns if the API can see the present state of the cluster, so that a quiet watch means that nothing has changed.
+    ///
+    /// - Throws: `ControlError.unreachable` if the API does not answer, or cannot read its storage.
+    func confirmLiveState() async throws
     /// The node as it is; nil where the cluster has none of this name.
     func readNode(_ name: String) async throws -> Node?
     /// Why a node that keeps its pods cannot be closed to new ones; nil where it can.
@@ -70,6 +74,7 @@ extension Backend {
 }
 
 extension Backend {
+    package func confirmLiveState() async throws { _ = try await isReady() }
     package func readNode(_ name: String) async throws -> Node? { try await snapshot().node(name) }
     package func leaseTaken() async throws -> Instant? { try await lock()?.acquired }
 

@@ -27,7 +27,7 @@ package struct Lookout: Sendable {
 
     /// - Parameters:
     ///   - observe: follows the cluster from its beginning, as `ClusterControl.observe()` does.
-    ///   - ask: returns once the cluster has answered, whatever it says; throws `ControlError` where it does not.
+    ///   - ask: as `Backend.confirmLiveState()`.
     package init(
         time: any Timepiece,
         observe: @escaping @Sendable () -> Stream,
@@ -113,7 +113,11 @@ package struct Lookout: Sendable {
         _ word: LastWord,
         _ tell: @Sendable (ClusterObservation) -> Void
     ) async throws {
-        do { try await ask() } catch ControlError.unreachable { return } catch is ControlError {
+        do {
+            try await ask()
+        } catch ControlError.unreachable {
+            return word.noteFailure(askedAt: asked)
+        } catch is ControlError {
             // A refusal is an answer.
         }
         if word.hear(of: asked, at: time.now) { tell(.answered(asked)) }
@@ -142,6 +146,8 @@ private final class LastWord: Sendable {
     private let patience: Duration
     /// When it was seen whole, up to when it is known, and when the last word of it came: a slow answer is no silence.
     private let last = Mutex<Word?>(nil)
+    /// When the latest request that failed was sent.
+    private let lastFailure = Mutex<Instant?>(nil)
 
     init(patience: Duration) { self.patience = patience }
 
@@ -151,10 +157,13 @@ private final class LastWord: Sendable {
         last.withLock { last in last.map { isTooLong(since: $0, at: now) } ?? false }
     }
 
-    /// Who has heard well for a while is not busy any more.
+    func noteFailure(askedAt asked: Instant) { lastFailure.withLock { $0 = max($0 ?? asked, asked) } }
+
+    /// The longer timeout is for a busy process. It does not apply after a calm time, or if the server has failed a request.
     private func isTooLong(since word: Word, at now: Instant) -> Bool {
         let isCalm = word.arrival.since(word.first) >= Lookout.soon
-        return now.since(word.arrival) > (isCalm ? Lookout.patience : patience)
+        let hasFailed = lastFailure.withLock { $0.map { $0 >= word.moment } ?? false }
+        return now.since(word.arrival) > (isCalm || hasFailed ? Lookout.patience : patience)
     }
 
     /// - Parameter isBegin: it is seen whole.

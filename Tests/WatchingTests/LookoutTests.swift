@@ -81,6 +81,16 @@ struct LookoutTests {
         try await seen.expect("answered at 40.0")
     }
 
+    @Test(.timeLimit(.minutes(1)))
+    func `failed requests make a gap in the usual time, also after an earlier silence`() async throws {
+        var seen = listen { throw ControlError.unreachable("etcd is away") }
+        try await seen.expect("snapshot")
+        for _ in 0..<4 { await pass(5) }
+        try await seen.expect("interrupted since 0.0", "snapshot")
+        for _ in 0..<4 { await pass(5) }
+        try await seen.expect("interrupted since 20.0")
+    }
+
     @Test func `who has heard well for a while notices the next silence as early as at first`() async throws {
         var seen = try await afterStandstill(20)
         for beat in 1...121 {

@@ -228,7 +228,7 @@ package struct Launch: Sendable {
         CampaignRun(
             run.setup(self, with: files, without: unreached, at: site),
             control: site.backend,
-            ask: { [backend = site.backend] in _ = try await backend.isReady() },
+            ask: { [backend = site.backend] in try await backend.confirmLiveState() },
             shell: shell,
             journal: site.journal,
             time: SystemTime(),

@@ -110,7 +110,7 @@ struct WatchCommand: AsyncParsableCommand {
         let isQuiet = quiet
         let watcher = Watcher(
             control: backend,
-            ask: { _ = try await backend.isReady() },
+            ask: { try await backend.confirmLiveState() },
             shift: { SystemTime.shift },
             log: file,
             time: SystemTime(),

@@ -56,6 +56,25 @@ extension KubernetesClient: HealthSource {
         }
     }
 
+    /// An API server whose etcd is away keeps its watches open and silent, and answers `/readyz` with 500. Other checks can
+    /// fail while watches work, so a read decides: a list without a `resourceVersion` needs etcd (kubernetes.io, API concepts).
+    package func confirmLiveState() async throws {
+        let readiness = APITransport.Request(path: "/readyz", purpose: "get /readyz", isUrgent: true)
+        let read = APITransport.Request(
+            path: "/api/v1/nodes?limit=1",
+            purpose: "list nodes",
+            timeout: .seconds(10),
+            isUrgent: true
+        )
+        do {
+            if try await transport.exchange(readiness).isSuccess { return }
+            let answer = try await transport.exchange(read)
+            if answer.status >= 500 { throw APIStatus(answer).setback(read, at: transport.server) }
+        } catch let setback as Setback {
+            throw setback.error
+        }
+    }
+
     private func look(
         _ what: String,
         _ report: inout HealthReport,
