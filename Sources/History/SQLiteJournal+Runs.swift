@@ -175,6 +175,16 @@ extension SQLiteJournal {
         }
     }
 
+    package func evictionRequests(of run: String) async throws -> [EvictionRequest] {
+        try await intents(of: run).compactMap { intent in
+            switch intent.effect {
+            case .evict(let node, let pod, let uid), .delete(let node, let pod, let uid, _):
+                EvictionRequest(node: node, pod: pod, uid: uid, at: intent.at)
+            default: nil
+            }
+        }
+    }
+
     /// The run of this id.
     ///
     /// - Throws: `HistoryError.noSuchRun`.

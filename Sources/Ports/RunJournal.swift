@@ -22,6 +22,8 @@ package protocol RunJournal: Sendable {
     /// What this record's part in the run is called where others speak of it; nil where it has no name.
     func term(of run: String) async throws -> String?
     func samples(of run: String) async throws -> [HealthSample]
+    /// The run's intents to evict or delete a pod, the earliest first; empty if the journal keeps no intents.
+    func evictionRequests(of run: String) async throws -> [EvictionRequest]
 
     /// Whether there is only room left to finish what has begun: the outcomes of a few steps, and the run's end.
     var isShortOfRoom: Bool { get async }
@@ -30,7 +32,20 @@ package protocol RunJournal: Sendable {
 extension RunJournal {
     package func story(of run: String) async throws -> [RecordedEvent] { try await events(of: run) }
     package func term(of run: String) async throws -> String? { nil }
+    package func evictionRequests(of run: String) async throws -> [EvictionRequest] { [] }
     package var isShortOfRoom: Bool { get async { false } }
+}
+
+/// When a run asked for a pod to leave. The event with the answer can be much later, or missing.
+package struct EvictionRequest: Hashable, Sendable {
+    package var node: String
+    package var pod: PodID
+    package var uid: String
+    package var at: Instant
+
+    package init(node: String, pod: PodID, uid: String, at: Instant) {
+        (self.node, self.pod, self.uid, self.at) = (node, pod, uid, at)
+    }
 }
 
 /// Who runs what, since when.

@@ -51,6 +51,7 @@ package struct BudgetGates: BurnWatch {
                 samples: try await journal.samples(of: run.id)
             )
             entry.isAtWork = run.id == recorded.first?.id
+            entry.evictionRequests = try await journal.evictionRequests(of: run.id)
             entries.append(entry)
         }
         let observations = try ObservationFile.openForReading(path: ObservationFile.path(beside: file))

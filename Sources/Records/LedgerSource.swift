@@ -96,12 +96,14 @@ package struct LedgerSource: Sendable {
     }
 
     private func entry(_ record: RunRecord, _ journal: SQLiteJournal) async throws -> Ledger.RunEntry {
-        Ledger.RunEntry(
+        var entry = Ledger.RunEntry(
             run: record,
             plan: try ReportSource.plan(of: record),
             events: try await journal.events(of: record.id),
             samples: []
         )
+        entry.evictionRequests = try await journal.evictionRequests(of: record.id)
+        return entry
     }
 
     private func end(of period: ReportPeriod) -> Instant { min(period.interval.end, now) }

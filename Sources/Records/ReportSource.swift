@@ -22,6 +22,7 @@ package enum ReportSource {
         var (watch, probes): (WatchRecord, [ProbeRecord]) = (WatchRecord(), [])
         var entry = Ledger.RunEntry(run: record, plan: plan, events: events, samples: samples)
         entry.isAtWork = isAtWork
+        entry.evictionRequests = try await journal.evictionRequests(of: record.id)
         if let file, let observations = try ObservationFile.openForReading(path: ObservationFile.path(beside: file)) {
             let interval = entry.interval(now: now)
             watch = try await observations.record(in: interval)

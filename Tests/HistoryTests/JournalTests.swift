@@ -27,6 +27,16 @@ struct JournalTests {
         #expect(try await journal.lastSequence(of: "r-1") == 14)
     }
 
+    @Test func `requests for evictions are read from the intents`() async throws {
+        let journal = try await site.begun()
+        let pod = PodID(namespace: "shop", name: "db-0")
+        try await journal.intend(.cordon(node: "w-1"))
+        try await journal.intend(.evict(node: "w-1", pod: pod, uid: "u-1"))
+        try await journal.intend(.delete(node: "w-1", pod: pod, uid: "u-2", waiver: "w"))
+        let requests = try await (journal as any RunJournal).evictionRequests(of: "r-1")
+        #expect(requests == ["u-1", "u-2"].map { EvictionRequest(node: "w-1", pod: pod, uid: $0, at: at(1)) })
+    }
+
     @Test func `samples come back as they were`() async throws {
         let journal = try await site.begun()
         for part in [0..<2, 2..<2, 2..<4] { try await journal.observe(Array(Examples.samples[part]), run: "r-1") }

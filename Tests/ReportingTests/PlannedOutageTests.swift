@@ -47,6 +47,24 @@ struct PlannedOutageTests {
         }
     }
 
+    @Test(arguments: [
+        (Event?.some(.eviction(of: "db-0")), true), (.end(of: "db-0"), true), (nil, true),
+        (.refusal(of: "db-0"), false),
+    ])
+    func `an outage counts from the request for the eviction, unless that was refused`(
+        answer: Event?,
+        isPlanned: Bool
+    ) throws {
+        var story = Story([1: .cordon])
+        let pod = PodID(namespace: "shop", name: "db-0")
+        story.evictionRequests = [EvictionRequest(node: "w-1", pod: pod, uid: "db-0", at: Story.at(10))]
+        if let answer { story.add([40: answer]) }
+        story.workload(.database, of: 1, [0: 1, 11: 0, 23: 1, 300: 0, 307: 1])
+        let workload = try #require(PeriodReport([story]).workload(.database))
+        #expect(workload.figures.plannedAndNot == (isPlanned ? [12, 7] : [0, 19]))
+        #expect(workload.outages.compactMap(\.cause?.node) == (isPlanned ? ["w-1"] : []))
+    }
+
     // MARK: How long a run counts as the cause
 
     /// Seconds down, planned and not, where the run moves `db-0` in second 2.

@@ -17,6 +17,7 @@ struct Story {
     var plan: Plan
     var events: [RecordedEvent] = []
     var samples: [HealthSample] = []
+    var evictionRequests: [EvictionRequest] = []
     var isAtWork = true
 
     init(waves: [[String]] = [["w-1"]], _ script: Script = [:]) {
@@ -54,6 +55,7 @@ struct Story {
     var entry: Ledger.RunEntry {
         var entry = Ledger.RunEntry(run: run, plan: plan, events: events, samples: samples)
         entry.isAtWork = isAtWork
+        entry.evictionRequests = evictionRequests
         return entry
     }
 

@@ -21,7 +21,7 @@ package struct Disturbances {
         // An Argo Rollout may take its pods' template from a Deployment of the same name, which then wants none itself.
         let wanting = workloads.filter { $0.value.steps.contains { $0.wanted > 0 } }
         let owners = PodOwners(wanting.keys.sorted())
-        for move in runs.flatMap(\.moves) {
+        for move in runs.flatMap({ $0.moves + $0.movesWithLateAnswers }) {
             guard let id = owners.owner(of: move.pod), let seen = workloads[id] else { continue }
             guard let time = Self.time(of: move, seen) else { continue }
             times[id, default: []].append(time)
@@ -100,6 +100,42 @@ extension RunAccount {
             }
         }
         return moves
+    }
+}
+
+extension RunAccount {
+    /// How long the client repeats one request for an eviction, with the timeout of its last try.
+    private static let longestRequest: Duration = .seconds(200)
+
+    /// Evictions whose answer was recorded late, or never. The pod may have left at any time since the request.
+    fileprivate var movesWithLateAnswers: [Move] {
+        var answers: [String: [(at: Instant, event: Event)]] = [:]
+        for entry in events {
+            switch entry.event {
+            case .evictionAdmitted(_, _, let uid), .deletionAdmitted(_, _, let uid, _), .podGone(_, _, let uid),
+                .evictionRefused(_, _, let uid, _, _):
+                answers[uid, default: []].append((entry.at, entry.event))
+            default: break
+            }
+        }
+        let workEnds = Dictionary(moves.map { ($0.pod, $0.workedUntil) }, uniquingKeysWith: max)
+        return evictionRequests.compactMap { request in
+            let answer = answers[request.uid]?.first { $0.at >= request.at }
+            switch answer?.event {
+            case .evictionRefused: return nil
+            case .evictionAdmitted, .deletionAdmitted:
+                if let answer, answer.at.since(request.at) < .seconds(1) { return nil }
+            default: break
+            }
+            let end = max(request.at, min(answer?.at ?? window.interval.end, request.at + Self.longestRequest))
+            return Move(
+                pod: request.pod,
+                at: request.at,
+                gone: end,
+                workedUntil: min(max(end, workEnds[request.pod] ?? end), end + Disturbances.patience),
+                cause: PeriodReport.Cause(run: run.id, node: request.node)
+            )
+        }
     }
 }
 

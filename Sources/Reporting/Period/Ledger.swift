@@ -12,6 +12,8 @@ package struct Ledger: Sendable {
         package var plan: Plan
         package var events: [RecordedEvent]
         package var samples: [HealthSample]
+        /// The earliest first.
+        package var evictionRequests: [EvictionRequest] = []
         /// False where no process goes on with it.
         package var isAtWork = true
         /// A drain of one node without a plan.
@@ -222,6 +224,7 @@ struct RunAccount: Sendable {
     let run: RunRecord
     let plan: Plan
     let events: [RecordedEvent]
+    let evictionRequests: [EvictionRequest]
     let window: RunWindow
     let stories: [NodeStory]
     private(set) var workloads: [WorkloadID: HealthTimeline] = [:]
@@ -233,6 +236,7 @@ struct RunAccount: Sendable {
         run = entry.run
         plan = entry.plan
         events = entry.events
+        evictionRequests = entry.evictionRequests
         window = RunWindow(
             of: entry.run,
             events: entry.events,
