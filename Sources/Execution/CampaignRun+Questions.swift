@@ -24,8 +24,21 @@ extension CampaignRun {
             },
             rebooting: { bootID in try await self.note(.rebooting(node: node, step: step, bootID: bootID)) },
             mayRetry: { await self.isWanted(on: node) },
-            tell: { [steps, time] in steps.note($0, on: node, at: time.now) }
+            tell: { [steps, time] activity in
+                steps.note(activity, on: node, at: time.now)
+                if let event = Self.event(for: activity, on: node) { self.tell(.outcome([event], of: nil)) }
+            }
         )
+    }
+
+    /// Nil for an activity that the journal does not keep.
+    private static func event(for activity: StepActivity, on node: String) -> Event? {
+        switch activity {
+        case .notice(let step, let text): .stepNotice(node: node, step: step, text: text)
+        case .retry(let step, let attempt, let attempts, let reason):
+            .stepRetried(node: node, step: step, failedAttempt: attempt, attempts: attempts, reason: reason)
+        case .script, .busyMachine, .reboot: nil
+        }
     }
 
     /// Waits while the cluster's API is silent: whoever has taken over may be at work on the same machine.

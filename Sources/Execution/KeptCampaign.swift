@@ -129,6 +129,7 @@ package struct KeptCampaign: Hashable, Sendable, Codable {
         case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .held, .prepared: false
         // A machine that takes over sees these in the cluster, or starts another probe pod.
         case .nodeNotReady, .nodeReadyAgain, .podStarted: false
+        case .stepNotice, .stepRetried: false
         default: true
         }
     }

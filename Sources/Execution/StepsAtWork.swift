@@ -47,6 +47,7 @@ final class StepsAtWork: Sendable {
                 (step.until, step.output, step.isBlocked) = (now + limit, output, false)
             case .busyMachine: (step.until, step.isBlocked) = (nil, true)
             case .reboot(let limit): (step.until, step.isBlocked) = (now + limit, false)
+            case .notice, .retry: break
             }
             state.steps[node] = step
         }

@@ -11,16 +11,18 @@ final class OutputTail: Sendable {
     /// The longest text of a report, in bytes.
     static let limit = 16 * 1024
 
-    private let secrets: [[UInt8]]
-    private let longestSecret: Int
+    private let mask: SecretMask
+    /// Gets all output, also what is cut here; nil for scripts that cannot write notices.
+    let notices: NoticeScanner?
     private let kept = Mutex(Kept())
 
-    init(secrets: [String]) {
-        self.secrets = secrets.filter { !$0.isEmpty }.map { Array($0.utf8) }
-        longestSecret = self.secrets.map(\.count).max() ?? 0
+    init(secrets: [String], notices: NoticeScanner? = nil) {
+        mask = SecretMask(secrets)
+        self.notices = notices
     }
 
     func append(_ output: SSHOutput) {
+        notices?.append(output)
         switch output {
         case .standardOutput(let bytes), .standardError(let bytes): append(bytes)
         }
@@ -28,7 +30,7 @@ final class OutputTail: Sendable {
 
     /// Keeps so much more than the limit that a secret which is cut in two lies before what is shown.
     func append(_ bytes: [UInt8]) {
-        let capacity = Self.limit + longestSecret
+        let capacity = Self.limit + mask.longest
         kept.withLock { kept in
             kept.bytes.append(contentsOf: bytes)
             // Trimming only at twice the capacity keeps appending linear.
@@ -41,26 +43,8 @@ final class OutputTail: Sendable {
     /// The end of the output; bytes that are no UTF-8 are replaced.
     var text: String {
         let kept = kept.withLock { $0 }
-        let isSecret = marks(kept.bytes)
-        var shown: [UInt8] = []
-        for index in kept.bytes.indices.dropFirst(kept.isCut ? max(longestSecret - 1, 0) : 0) {
-            if !isSecret[index] {
-                shown.append(kept.bytes[index])
-            } else if index == 0 || !isSecret[index - 1] || shown.isEmpty {
-                shown.append(contentsOf: "•••".utf8)
-            }
-        }
-        return Self.end(of: String(decoding: shown, as: UTF8.self))
-    }
-
-    private func marks(_ bytes: [UInt8]) -> [Bool] {
-        var marks = [Bool](repeating: false, count: bytes.count)
-        for secret in secrets where secret.count <= bytes.count {
-            for start in 0...(bytes.count - secret.count) where bytes[start...].starts(with: secret) {
-                for index in start..<(start + secret.count) { marks[index] = true }
-            }
-        }
-        return marks
+        let start = kept.isCut ? max(mask.longest - 1, 0) : 0
+        return Self.end(of: mask.text(of: kept.bytes, in: start..<kept.bytes.count))
     }
 
     /// The last bytes of a text, from the start of a character.

@@ -29,15 +29,18 @@ extension SSHNodeShell {
             if work.bootID == nil, try await isDone(work) {
                 return StepReport(name: step.name, outcome: .alreadyDone)
             }
+            let notices = NoticeScanner(secrets: options.allSecrets) { pass.tell(.notice(step: step.name, text: $0)) }
             var attempt = 1
             while true {
-                let tail = OutputTail(secrets: options.allSecrets)
+                let tail = OutputTail(secrets: options.allSecrets, notices: notices)
                 let failure = try await attempted(&work, tail, pass)
                 guard let failure else {
                     return StepReport(work, attempts: attempt, output: tail.text, failure: nil)
                 }
                 let isLast = attempt > step.retries ? true : await !pass.mayRetry()
                 if isLast { return try await undone(work, attempt, tail, pass, after: failure) }
+                let report = StepReport(work, attempts: attempt, output: tail.text, failure: redacted(failure))
+                pass.tell(.retry(step: step.name, failedAttempt: attempt, of: step.retries + 1, reason: report.cause))
                 try await time.sleep(until: time.now + Self.pause(afterAttempt: attempt))
                 attempt += 1
             }
@@ -214,6 +217,7 @@ extension SSHNodeShell {
         let connection = try await connection(to: work.node)
         let elapsed = Self.stopwatch(options.clock)
         work.tell(.script(limit: limit) { tail.text })
+        defer { tail.notices?.endScript() }
         do {
             let result = try await connection.execute(
                 command,

@@ -36,6 +36,10 @@ package enum StepActivity: Sendable {
     case busyMachine
     /// The machine reboots, and may be away for so long.
     case reboot(limit: Duration)
+    /// A script has written a line that begins with `evenkeel-notice: `.
+    case notice(step: String, text: String)
+    /// An attempt has failed, and the next one follows. Attempts count from 1.
+    case retry(step: String, failedAttempt: Int, of: Int, reason: String)
 }
 
 extension StepPass {

@@ -43,6 +43,7 @@ extension Report {
         leftOut = LeftOut.all(of: plan, events)
         nodesNotReady = ledger.runs[0].nodesNotReady(about: .everything)
         nodesUnproven = stories.unprovenNodes
+        notices = StepNotice.all(in: events)
         evictions = Self.evictions(events)
         refusals = events.count { if case .evictionRefused = $0.event { true } else { false } }
         mttr = MeanTimes.toRepair(ledger.outages(in: time))?.seconds

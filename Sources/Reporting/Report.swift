@@ -17,6 +17,8 @@ package struct Report: Hashable, Sendable, Codable {
     package var nodesNotReady: [NotReadyPeriod]?
     /// Nodes that are back in service although no pod has started on them; nil if there is none.
     package var nodesUnproven: [String]?
+    /// What playbook steps wrote for the report.
+    package var notices: [StepNotice]
     /// Pods that the API server let go.
     package var evictions: Int
     /// Evictions that it refused for the moment.
@@ -149,6 +151,7 @@ package struct Report: Hashable, Sendable, Codable {
         try container.encode(leftOut, forKey: .leftOut)
         try container.encodeIfPresent(nodesNotReady, forKey: .nodesNotReady)
         try container.encodeIfPresent(nodesUnproven, forKey: .nodesUnproven)
+        try container.encode(notices, forKey: .notices)
         try container.encode(evictions, forKey: .evictions)
         try container.encode(refusals, forKey: .refusals)
         try container.encode(mttr, forKey: .mttr)

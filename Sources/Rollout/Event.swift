@@ -34,6 +34,10 @@ package enum Event: Hashable, Sendable, Codable {
     /// No probe pod can check the node, so the first pod that starts there is the proof. `reason` is nil if the
     /// orchestrator has no probe pods.
     case probeUnavailable(node: String, reason: String?)
+    /// A step has written a line that begins with `evenkeel-notice: `; `text` is the rest of it.
+    case stepNotice(node: String, step: String, text: String)
+    /// An attempt at a step has failed, and the next one follows. `attempts` is how many the playbook allows.
+    case stepRetried(node: String, step: String, failedAttempt: Int, attempts: Int, reason: String)
     /// The node is Ready, and at the version that was asked for.
     case verified(node: String)
     /// The run gave the node back to the scheduler.
@@ -113,7 +117,7 @@ extension Event {
             .deletionAdmitted(let node, _, _, _), .podGone(let node, _, _), .drained(let node),
             .rebooting(let node, _, _), .stepFinished(let node, _, _), .verified(let node), .uncordoned(let node),
             .foundOpen(let node), .recovered(let node), .retired(let node), .deleted(let node),
-            .inherited(let node, _, _),
+            .inherited(let node, _, _), .stepNotice(let node, _, _), .stepRetried(let node, _, _, _, _),
             .declaredOff(let node, _),
             .memberRemoved(let node, _), .evacuated(let node), .measured(let node, _),
             .prepared(let node, _), .nodeNotReady(let node, _, _), .nodeReadyAgain(let node),
@@ -283,9 +287,12 @@ extension StepReport {
     private static let longestLine = 300
 
     /// Why it failed, in one line, with what the program it ran said of that.
-    package var trouble: String {
+    package var trouble: String { "step \u{201C}\(name)\u{201D}: \(cause)" }
+
+    /// The same without the step's name.
+    package var cause: String {
         let end = reasons.map { ": \($0.drop(while: \.isWhitespace).prefix(Self.longestLine))" }.joined()
-        return "step \u{201C}\(name)\u{201D}: \(failure ?? "failed")\(end)"
+        return "\(failure ?? "failed")\(end)"
     }
 
     /// The first two of its last lines that are marked as errors or else speak of a failure, and without any the very last

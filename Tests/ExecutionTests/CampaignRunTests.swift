@@ -29,6 +29,20 @@ struct CampaignRunTests {
         #expect(standings.allSatisfy { $0.wave == 1 && $0.waves == 1 && $0.total == 1 })
     }
 
+    @Test func `notices and retries of a preparation that fails are in the journal`() async throws {
+        let shell = FakeShell(.failed) { pass in
+            pass.tell(.notice(step: "pull", text: "slow mirror"))
+            pass.tell(.retry(step: "pull", failedAttempt: 1, of: 2, reason: "exit status 3"))
+        }
+        var rig = Rig(shell: shell)
+        (rig.preparations, rig.steps) = ([PlaybookStep(name: "pull", run: "true")], [])
+        rig.outline = RolloutOutline([["a"]], steps: [])
+        rig.outline.prepares = ["a"]
+        #expect(try await rig.process().run().whyHalted != nil)
+        #expect(await rig.journal.hasInOrder("event stepNotice", "event stepRetried", "event nodeFailed"))
+        #expect(await rig.journal.events.contains(.stepNotice(node: "a", step: "pull", text: "slow mirror")))
+    }
+
     @Test func `a failed step is not done again, and its node stays cordoned`() async throws {
         let rig = Rig(shell: FakeShell(.failed))
         let run = rig.process()

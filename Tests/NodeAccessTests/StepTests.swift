@@ -1,8 +1,10 @@
 // Check, run, verify and undo on a real sshd. Text from outside never becomes a part of a shell line.
 import ClusterModel
 import Playbooks
+import Ports
 import Rollout
 import SSH
+import Synchronization
 import TestSupport
 import Testing
 
@@ -86,6 +88,35 @@ import Testing
             #expect(report.outcome == .failed && report.failure == failure && report.attempts == 3)
             #expect(report.output == (undo == nil ? "run\n" : "run\nundo\n") && time.waits.count == 2)
             #expect((report.isUndone == true) == failure.hasSuffix("undone"))
+        }
+    }
+
+    @Test func `notices are passed on once though the output is cut, and each retry is told with its reason`()
+        async throws
+    {
+        try await TestNode.run { node in
+            let step = PlaybookStep(
+                name: "s",
+                check: "echo 'evenkeel-notice: from check'; false",
+                run: "printf 'evenkeel-notice: from run\\n'; seq 1 20000; echo x >>~/count",
+                verify:
+                    "test $(wc -l <~/count) -ge 2 || { echo 'error: not yet'; exit 4; }; printf 'evenkeel-notice: last'",
+                retries: 2
+            )
+            let told = Mutex<[String]>([])
+            let pass = StepPass(tell: { activity in
+                switch activity {
+                case .notice(let step, let text): told.withLock { $0.append("\(step): \(text)") }
+                case .retry(let step, let attempt, let attempts, let reason):
+                    told.withLock { $0.append("\(step): \(attempt)/\(attempts): \(reason)") }
+                default: break
+                }
+            })
+            let report = try await node.perform(step, pass: pass)
+            #expect(report.outcome == .done && !report.output.contains("from run"))
+            #expect(
+                told.withLock { $0 } == ["s: from run", "s: 1/3: verify: exit status 4: error: not yet", "s: last"]
+            )
         }
     }
 

@@ -20,6 +20,12 @@ struct PeriodSchemaTests {
         #expect(faults(try JSON(of: report), schema, at: "report") == [])
     }
 
+    @Test func `the schema knows the notices of steps`() throws {
+        let report = PeriodReport([StepNoticeTests.story])
+        #expect(report.runs.first?.notices?.count == 2)
+        #expect(faults(try JSON(of: report), schema, at: "report") == [])
+    }
+
     @Test func `the schema finds what is missing, unknown or of another type`() {
         #expect(faults(.object(["cluster": .number(1), "x": .null]), schema, at: "r").count > 3)
     }

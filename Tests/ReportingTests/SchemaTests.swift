@@ -19,6 +19,12 @@ struct SchemaTests {
         #expect(running["mttr"] == .null && running["nodeMeanTimeOut"] == .null)
     }
 
+    @Test func `the schema names exactly the keys of a notice`() throws {
+        let notices = try JSON(of: StepNoticeTests.story.report())["notices"]
+        #expect(notices != .array([]))
+        #expect(Self.differences(notices, schema["properties"]["notices"], at: "notices") == [])
+    }
+
     @Test func `the schema lists the states a run can have`() {
         let states = schema["properties"]["run"]["properties"]["state"]["enum"].strings
         #expect(states.sorted() == Report.Run.State.allCases.map(\.rawValue).sorted())

@@ -113,6 +113,21 @@ extension ReportPage {
         return page.table("What was done", ["Work", "", "Began", "Nodes", "Took", "Pods moved"], left: 3, rows)
     }
 
+    var notices: Markup {
+        let rows = report.runs.flatMap { run in
+            (run.notices ?? []).map { notice -> Markup in
+                """
+                <th scope="row" class="l">\(page.name(notice.step))<span class="sub" translate="no">\(run.id)</span></th>\
+                <td class="l" style="white-space:normal">\(page.name(notice.text))</td>\
+                <td class="l" style="white-space:normal">\(page.name(notice.nodes.joined(separator: ", ")))</td>
+                """
+            }
+        }
+        if rows.isEmpty { return "" }
+        let table = page.table("Notices of steps", ["Step", "Notice", "Nodes"], left: 3, rows)
+        return "<h3>\(page.say("Notices of steps"))</h3>\(table)"
+    }
+
     var nodes: Markup {
         let moved = report.nodes.enumerated()
             .filter { $0.element.secondsOutOfService > 0 || $0.element.figures.outages > 0 }

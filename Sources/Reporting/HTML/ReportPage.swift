@@ -23,7 +23,7 @@ package struct ReportPage {
                 \(verdict)\(tiles)
                 \(page.section("Objectives", objectives))\
                 \(page.section("What was down", "\(workloads)\(outages)"))\
-                \(page.section("What was done", "\(runs)\(nodes)"))\
+                \(page.section("What was done", "\(runs)\(notices)\(nodes)"))\
                 <div class="details">\(details)</div>\(page.section("What the figures mean", glossary))
                 """,
             footer: "\(page.say("Made by Evenkeel from its own records. All figures are also in this file as JSON."))",

@@ -28,6 +28,7 @@ package enum Korean {
         "Outages": "중단 횟수", "From one outage of a workload to its next": "같은 워크로드의 중단 간격", "Availability": "가용성",
         "of the observed time": "관측 시간 기준", "Downtime in total": "총 중단 시간", "planned": "계획", "unplanned": "비계획",
         "Mean time to repair": "평균 복구 시간(MTTR)", "Maintenance of nodes": "노드 점검", "failed": "실패",
+        "Notices of steps": "단계의 알림", "Notice": "알림",
         // Promises.
         "No objective is set for these workloads.": "설정된 가용성 목표가 없습니다.", "maintenance counted": "점검 시간 포함",
         "maintenance excluded": "점검 시간 제외", "without maintenance": "점검 제외 시", "with maintenance": "점검 포함 시",

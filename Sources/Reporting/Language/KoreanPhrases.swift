@@ -284,6 +284,8 @@ package enum KoreanPhrases {
         Phrase("before wave …", "웨이브 $1 전"),
         Phrase("at the end", "끝날 때"),
         Phrase("for …", "$1"),
+        Phrase("…: …: notice: …", "$1: $2: 알림: $3"),
+        Phrase("…: …: attempt … of … failed, and is retried: …", "$1: $2: $4회 중 $3번째 시도가 실패하여 다시 시도합니다: $5"),
         Phrase("…: …: was done already", "$1: $2: 이미 되어 있었습니다"),
         Phrase("…: …: done", "$1: $2: 완료"),
         Phrase("…: …: …", "$1: $2: $3"),

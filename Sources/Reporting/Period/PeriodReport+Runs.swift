@@ -25,6 +25,8 @@ extension PeriodReport {
         package var nodesNotReady: [NotReadyPeriod]?
         /// Nodes that are back in service although no pod has started on them; absent if there is none.
         package var nodesUnproven: [String]?
+        /// What playbook steps wrote for the report; absent if they wrote nothing.
+        package var notices: [StepNotice]?
         package var evictions: Int
         package var refusals: Int
         /// Attempts at steps beyond each one's first.
@@ -93,6 +95,7 @@ extension RunAccount {
     ) -> PeriodReport.Run {
         let moves = events.filter { focus.includes($0.event, owners) }
         let evicted = Report.evictions(moves)
+        let notices = StepNotice.all(in: events.filter { $0.event.node.map(focus.includes(node:)) ?? false })
         return PeriodReport.Run(
             id: run.id,
             purpose: isDrain
@@ -109,6 +112,7 @@ extension RunAccount {
             leftOut: LeftOut.all(of: plan, events).filter { focus.includes(node: $0.node) },
             nodesNotReady: nodesNotReady(about: focus),
             nodesUnproven: stories.unprovenNodes,
+            notices: notices.isEmpty ? nil : notices,
             evictions: evicted,
             refusals: moves.count { if case .evictionRefused = $0.event { true } else { false } },
             retries: stories.flatMap(\.stepTimes).reduce(0) { $0 + max(0, $1.report.attempts - 1) },

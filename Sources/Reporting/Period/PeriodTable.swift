@@ -66,7 +66,16 @@ package enum PeriodTable {
                 ("nobody looked for \(unseen) (\(gaps)): in no figure; `evenkeel watch` looks between runs", .warning)
             )
         }
-        return lines.compactMap(\.self)
+        return lines.compactMap(\.self) + notices(report.run?.notices ?? [])
+    }
+
+    private static func notices(_ notices: [StepNotice]) -> [(String, TextStyle)] {
+        let limit = 20
+        var lines = notices.prefix(limit).map { "notice from \(names($0.nodes)): \($0.step): \($0.text)" }
+        if notices.count > limit {
+            lines.append("and \((notices.count - limit).counted("more notice")): see --output html or --output json")
+        }
+        return lines.map { ($0, .warning) }
     }
 
     private static func times(_ period: PeriodReport.Period, _ page: PageContext) -> String {

@@ -80,6 +80,9 @@ package struct RunLines {
             "\(node): starts pods: \(pod.map { "\($0)" } ?? "the probe pod") has started"
         case .probeUnavailable(let node, let reason):
             reason.map { "\(node): no probe pod, so the first pod that starts there is the proof: \($0)" }
+        case .stepNotice(let node, let step, let text): "\(node): \(step): notice: \(text)"
+        case .stepRetried(let node, let step, let attempt, let attempts, let reason):
+            "\(node): \(step): attempt \(attempt) of \(attempts) failed, and is retried: \(reason)"
         case .verified(let node): "\(node): verified"
         case .uncordoned(let node): "\(node): uncordoned, back in service"
         case .retired(let node): "\(node): left service for good, and stays cordoned"
