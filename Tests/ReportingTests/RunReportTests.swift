@@ -93,6 +93,21 @@ struct RunReportTests {
         #expect(LeftOut.all(of: story.plan, story.events).map(\.node) == ["w-2"])
     }
 
+    @Test(arguments: [
+        (UpgradeStep.Kind.trial, "Trial of v1.34.3 on the control plane finished"),
+        (.back, "Way back to v1.34.3 finished"),
+    ])
+    func `a trial and a rollback are named so, and keep their purpose for scripts`(
+        kind: UpgradeStep.Kind,
+        words: String
+    ) {
+        var story = Story([1: .finished])
+        let version = Version(major: 1, minor: 34, patch: 3)
+        story.plan.campaign.step = UpgradeStep(kind, from: version, to: version)
+        #expect(story.text().hasPrefix(words))
+        #expect(PeriodReport([story]).runs.map(\.purpose) == ["service"])
+    }
+
     // MARK: A run whose process is gone
 
     private func crashed(_ script: Story.Script) -> Story {

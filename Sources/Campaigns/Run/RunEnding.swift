@@ -50,8 +50,9 @@ struct RunEnding {
         }
         if await run.isDoneForNow { return Console.note("evenkeel: \(reason); \(launch.farewell(to: []))") }
         let isGate = await run.brokenGate != nil
+        let subject = choice.plan.campaign.trialOrRollback.map { "\($0) " } ?? ""
         throw CommandFailure(
-            "halted safely: \(reason); \(launch.farewell(to: await run.cordonedNodes))",
+            "\(subject)halted safely: \(reason); \(launch.farewell(to: await run.cordonedNodes))",
             code: isGate ? .gate : conclusion.isInterrupted ? .interrupted : .halted
         )
     }

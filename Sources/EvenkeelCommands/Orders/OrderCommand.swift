@@ -8,6 +8,7 @@ import Planning
 import Playbooks
 import Ports
 import Records
+import Reporting
 import Screens
 import Terminal
 

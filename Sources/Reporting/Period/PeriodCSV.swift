@@ -15,7 +15,7 @@ package enum PeriodCSV {
             add("workload", workload.workload, kind: workload.kind, Row(workload.figures))
         }
         for (_, workload, outage) in report.outages { add("outage", workload, Row(outage)) }
-        for run in report.runs { add("run", run.id, kind: run.title, Row(run)) }
+        for run in report.runs { add("run", run.id, kind: run.purposeTitle, Row(run)) }
         for zone in report.zones {
             add("zone", zone.zone, zone: zone.zone, Row(zone.figures, out: zone.secondsOutOfService))
         }

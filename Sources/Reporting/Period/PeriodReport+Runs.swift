@@ -9,6 +9,8 @@ extension PeriodReport {
     package struct Run: Hashable, Sendable, Codable {
         package var id: String
         package var purpose: String
+        /// Names a trial or a rollback for people, because their `purpose` is "service"; absent for other runs.
+        package var label: String?
         package var startedBy: String
         package var startedAt: String
         /// Absent while the run goes on.
@@ -100,6 +102,7 @@ extension RunAccount {
             id: run.id,
             purpose: isDrain
                 ? "drain \(stories.first?.name ?? "")" : plan.campaign.purpose.words,
+            label: plan.campaign.trialOrRollback == nil ? nil : plan.campaign.title,
             startedBy: run.startedBy,
             startedAt: run.startedAt.description,
             endedAt: window.endedAt?.description,

@@ -53,7 +53,12 @@ extension PeriodReport.Outage {
 
 extension PeriodReport.Run {
     /// `Upgrade to v1.36.2`
-    var title: String { purpose == "service" ? "Maintenance" : purpose.prefix(1).uppercased() + purpose.dropFirst() }
+    var title: String { label ?? purposeTitle }
+
+    /// The same, but "Maintenance" for a trial and a rollback too: scripts select rows of the CSV by it.
+    var purposeTitle: String {
+        purpose == "service" ? "Maintenance" : purpose.prefix(1).uppercased() + purpose.dropFirst()
+    }
 
     /// As `evenkeel status` calls its state.
     var stateWord: String {

@@ -9,10 +9,12 @@ package struct RunLines {
     private let isVerbose: Bool
     private let scope: Scope
     private let clock: LocalClock
+    /// "trial" or "rollback"; nil for other runs.
+    private let kind: String?
 
     /// - Parameter isVerbose: also every pod that is gone, and what each step wrote.
-    package init(isVerbose: Bool = false, scope: Scope = .node, clock: LocalClock = LocalClock()) {
-        (self.isVerbose, self.scope, self.clock) = (isVerbose, scope, clock)
+    package init(isVerbose: Bool = false, scope: Scope = .node, clock: LocalClock = LocalClock(), kind: String? = nil) {
+        (self.isVerbose, self.scope, self.clock, self.kind) = (isVerbose, scope, clock, kind)
     }
 
     /// Whose progress is told.
@@ -55,6 +57,8 @@ package struct RunLines {
         default: return false
         }
     }
+
+    private func named(_ outcome: String) -> String { kind.map { "\($0) \(outcome)" } ?? outcome }
 
     private func stamped(_ text: String, _ instant: Instant) -> String {
         "\(clock.time(instant))  \(TerminalText.plain(text))"
@@ -101,9 +105,9 @@ package struct RunLines {
         case .nodeReadyAgain(let node): "\(node): Ready again"
         case .skipWanted(let node, let who): "\(node): \(who) wants the run to continue without it"
         case .interrupted: "interrupted: nothing new starts"
-        case .halted(let reason, _): "halted: \(reason)"
+        case .halted(let reason, _): named("halted: \(reason)")
         case .resumed: "resumed"
-        case .finished: "finished"
+        case .finished: named("finished")
         case .steered(let nodes, let trouble):
             trouble.map {
                 "the scheduler is asked to avoid \(nodes.count.counted("node")) that still wait for maintenance, but \($0)"
@@ -137,7 +141,7 @@ package struct RunLines {
     private func step(_ report: StepReport, on node: String) -> String {
         switch report.outcome {
         case .done: "\(node): \(report.name): done"
-        case .alreadyDone: "\(node): \(report.name): was done already"
+        case .alreadyDone: "\(node): \(report.name): nothing to do"
         case .failed: "\(node): \(report.name): \(report.failure ?? "failed")"
         }
     }

@@ -47,7 +47,8 @@ package actor RunProgress {
         lines = RunLines(
             isVerbose: verbosity == .verbose,
             scope: plan == nil ? .node : terminal == nil ? .nodes : .nodesInTable,
-            clock: clock
+            clock: clock,
+            kind: plan?.campaign.trialOrRollback
         )
     }
 

@@ -1,7 +1,16 @@
 import ClusterModel
-import Planning
+package import Planning
 
 extension Campaign {
+    /// `trial` or `rollback`; nil for every other run.
+    package var trialOrRollback: String? {
+        switch step?.kind {
+        case .trial?: "trial"
+        case .back?: "rollback"
+        case .confirm?, nil: nil
+        }
+    }
+
     /// What a run does: `Upgrade to v1.36.2`.
     package var title: String {
         switch step?.kind {
