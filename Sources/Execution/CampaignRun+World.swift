@@ -82,9 +82,6 @@ extension CampaignRun {
         return true
     }
 
-    /// A control plane of one machine is away for as long as that takes to reboot.
-    private static let longestOutage: Duration = .seconds(3600)
-
     /// Renews at a third of the lease's life; a run that finds another holder stops at once.
     ///
     /// While nobody answers the run goes on: without the lease it writes nothing, and it finds out whose that is before it
@@ -112,7 +109,7 @@ extension CampaignRun {
             } catch ControlError.unreachable(let reason) {
                 let since = awaySince ?? time.now
                 awaySince = since
-                if time.now.since(since) > Self.longestOutage { tell(.failed(ControlError.unreachable(reason))) }
+                if time.now.since(since) > ServerWait.limit { tell(.failed(ControlError.unreachable(reason))) }
             } catch let error as ControlError {
                 stop(because: error)
             } catch {

@@ -44,6 +44,14 @@ package enum StateFolder {
         return "\(folder)-\(own.prefix(8))/\(journal)"
     }
 
+    /// The journal of the folder that was named, or else those of all clusters. The files need not exist.
+    package static func journals(state: String?) -> [String] {
+        if let state { return ["\(state)/\(journal)"] }
+        return ((try? FileManager.default.contentsOfDirectory(atPath: root)) ?? []).sorted().map {
+            "\(root)/\($0)/\(journal)"
+        }
+    }
+
     /// Writes down whose runs the folder has, where nobody has yet.
     package static func claim(_ file: String, for identity: String?) throws {
         // Earlier releases let others read it.

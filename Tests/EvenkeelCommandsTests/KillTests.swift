@@ -1,4 +1,5 @@
 import Foundation
+import Subprocess
 import TestSupport
 import Testing
 
@@ -33,6 +34,28 @@ extension Processes {
             try await Site.planned(isBystanderCordoned: true) { site in
                 for text in texts { try await site.kill("run plan.json --verbose", at: text) }
                 try await site.finish("run plan.json")
+            }
+        }
+
+        @Test func `commands that continue a run wait for the API, and others fail at once`() async throws {
+            try await Site.planned(script: Site.waiting) { site in
+                let gate = try Gate(site.scratch)
+                try await site.kill("run plan.json", at: "drained")
+                try site.scratch.copy("kubeconfig", to: "working")
+                try site.scratch.replace(/127\.0\.0\.1:\d+/, with: "127.0.0.1:1", in: "kubeconfig")
+                for line in ["resume", "abort", "run plan.json"] {
+                    let waiting = try await site.tool.run(line.words, with: .terminate) {
+                        $0.contains("waiting for the API")
+                    }
+                    waiting.ends(.signaled(15)).says("step \u{201C}count\u{201D} on worker-").says("connection refused")
+                }
+                let fresh = try await site.tool.run(["run", "plan.json", "--state-dir", "empty"])
+                fresh.ends(.exited(1)).says("connection refused")
+                #expect(!fresh.errors.contains("waiting for the API"))
+                try site.scratch.remove("kubeconfig")
+                try site.scratch.move("working", to: "kubeconfig")
+                try gate.open()
+                try await site.finish("resume")
             }
         }
 

@@ -13,10 +13,12 @@ import UnixSignals
 package enum Interruptible {
     /// - Parameters:
     ///   - commands: what the person may type next.
+    ///   - serverWait: a signal ends it, because the run cannot stop while it waits for the API.
     ///   - note: tells the person that the signal has arrived.
     static func run(
         _ campaign: CampaignRun,
         _ commands: RunCommands,
+        serverWait: ServerWait? = nil,
         note: @escaping @Sendable (String) -> Void
     ) async throws -> InterruptibleConclusion {
         // Writing to a terminal or a pipe that is gone must not end the run.
@@ -28,7 +30,10 @@ package enum Interruptible {
             let (marks, mark) = AsyncStream<Void>.makeStream()
             group.addTask { try await campaign.run() }
             group.addTask {
-                await listen(to: signals, campaign, commands, note) { mark.yield() }
+                await listen(to: signals, campaign, commands, note) {
+                    mark.yield()
+                    serverWait?.interrupt()
+                }
                 return nil
             }
             group.addTask {

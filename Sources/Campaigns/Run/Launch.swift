@@ -36,6 +36,8 @@ package struct Launch: Sendable {
     package var hasBoard = false
     /// A run that leaves nodes out has failed.
     package var requiresAll = false
+    /// Nil unless a run that is recorded here is continued.
+    package var serverWait: ServerWait?
     package var verbosity = Verbosity.normal
     package var output = OutputFormat.text
 
@@ -282,12 +284,13 @@ package struct Launch: Sendable {
         do {
             return try await progress.during {
                 try await hooks.during {
-                    try await Interruptible.run(campaign, commands) { progress.note($0) }
+                    try await Interruptible.run(campaign, commands, serverWait: serverWait) { progress.note($0) }
                 }
             }
         } catch is CancellationError {
             throw CancellationError()
         } catch {
+            if serverWait?.wasInterrupted == true { throw CommandFailure("\(error)", code: .interrupted) }
             let left = await campaign.cordonedNodes
             if left.isEmpty { throw error }
             if let successor = await successor(in: run, at: site, after: error) {

@@ -24,7 +24,9 @@ struct RunSite {
         let file = try StateFolder.file(state: launch.state, cluster: name)
         if launch.aim.needsRecord { try StateFolder.require(file) }
         let patience = Patience.ofTerminal(SystemTime())
-        cluster = try await patience.during("reading the cluster") { try await backend.snapshot() }
+        cluster = try await patience.during("reading the cluster") { [wait = launch.serverWait] in
+            try await wait.retrying { try await backend.snapshot() }
+        }
         try launch.settings.checkNodes(against: cluster, file: launch.config)
         if case .carryOut(let source) = launch.aim { try await Self.requireOwnNodes(source, in: cluster, record: file) }
         journal = try SQLiteJournal.open(path: file)

@@ -15,10 +15,12 @@ extension SiteOptions {
     /// - Parameters:
     ///   - access: how nodes are reached where the API is reached through one; nil for what the options and the settings say.
     ///   - sudoPassword: nil for the one that the settings name, if they do.
+    ///   - serverWait: nil unless the command continues a run.
     func backend(
         _ settings: SiteSettings,
         access: SSHAccess? = nil,
-        sudoPassword: String? = nil
+        sudoPassword: String? = nil,
+        serverWait: ServerWait? = nil
     ) async throws -> any Backend {
         let isConnecting = Flag()
         defer { isConnecting.lower() }
@@ -44,8 +46,18 @@ extension SiteOptions {
                 burst: settings.kubernetes.burst
             ),
             startsFirst: settings.policy.startFirst,
+            serverWait: serverWait,
             passedOver: note
         )
+    }
+
+    /// The name under which the cluster's runs are recorded; nil if only a connection can tell it.
+    func localClusterName(_ settings: SiteSettings) -> String? {
+        if let name = settings.cluster { return name }
+        guard swarm(settings) == nil, compose(settings) == nil, ecs(settings) == nil else { return nil }
+        if kubeconfig == nil, !settings.kubernetes.via.isEmpty { return context ?? settings.kubernetes.context }
+        // The connection reports a kubeconfig that cannot be read.
+        return try? localKubeconfig(settings).config.context
     }
 
     /// Does `body` with a backend, which is closed afterwards.
@@ -53,9 +65,12 @@ extension SiteOptions {
         _ settings: SiteSettings,
         access: SSHAccess? = nil,
         sudoPassword: String? = nil,
+        serverWait: ServerWait? = nil,
         _ body: (any Backend) async throws -> Value
     ) async throws -> Value {
-        let backend = try await backend(settings, access: access, sudoPassword: sudoPassword)
+        let backend = try await serverWait.retrying {
+            try await self.backend(settings, access: access, sudoPassword: sudoPassword, serverWait: serverWait)
+        }
         do {
             let value = try await body(backend)
             try await backend.shutdown()
@@ -66,13 +81,19 @@ extension SiteOptions {
         }
     }
 
-    private func directRoutes(_ settings: SiteSettings) throws -> [any APIRoute] {
+    private func localKubeconfig(_ settings: SiteSettings) throws -> (config: Kubeconfig, path: String) {
         let environment = ProcessInfo.processInfo.environment["KUBECONFIG"]
         // With `via` that key is a file on a node.
         let own = settings.kubernetes.via.isEmpty ? settings.kubernetes.kubeconfig : nil
         let path = kubeconfig ?? own ?? environment ?? HomeFolder.path + "/.kube/config"
-        var config =
+        let config =
             try inCluster(unless: path) ?? Kubeconfig.load(path: path, context: context ?? settings.kubernetes.context)
+        return (config, path)
+    }
+
+    private func directRoutes(_ settings: SiteSettings) throws -> [any APIRoute] {
+        let (loaded, path) = try localKubeconfig(settings)
+        var config = loaded
         if config.skipsVerification {
             Console.note("warning: \(path) skips the verification of \(config.server): anybody may answer in its place")
         }

@@ -69,7 +69,9 @@ extension LaunchingCommand {
         (launch.state, launch.config, launch.inputs) = (options.state, site.config, given)
         (launch.off, launch.metrics, launch.hasBoard) = (off?.claim, serving?.metrics, serving?.board == true)
         (launch.requiresAll, launch.verbosity, launch.output) = (rules.requireAll, verbosity.level, options.output)
-        try await site.withBackend(settings, access: access, sudoPassword: password) { [launch] in
+        let wait = await aim.serverWait(state: options.state, cluster: site.localClusterName(settings))
+        launch.serverWait = wait
+        try await site.withBackend(settings, access: access, sudoPassword: password, serverWait: wait) { [launch] in
             try await launch.run(on: $0)
         }
     }

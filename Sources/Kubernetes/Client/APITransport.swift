@@ -12,6 +12,8 @@ final class APITransport: Sendable {
     private let pacer: RequestPacer
     private let access = AccessRecord()
     private let passedOver: @Sendable (String) -> Void
+    /// Nil unless the command continues a run.
+    let serverWait: ServerWait?
 
     /// - Parameters:
     ///   - routes: in the order in which they are tried; at least one.
@@ -21,12 +23,14 @@ final class APITransport: Sendable {
         userAgent: String,
         time: any Timepiece,
         rate: RequestRate,
+        serverWait: ServerWait? = nil,
         passedOver: @escaping @Sendable (String) -> Void
     ) {
         self.time = time
         pacer = RequestPacer(rate, time: time)
         ways = APIWays(routes, userAgent: userAgent, time: time)
         self.passedOver = passedOver
+        self.serverWait = serverWait
     }
 
     /// The server that was asked last, for messages.
@@ -84,13 +88,47 @@ final class APITransport: Sendable {
     func exchange(_ request: Request) async throws -> Answer {
         try await pacer.awaitTurn(isUrgent: request.isUrgent)
         return try await onSomeWay { link in
-            let answer = try await link.exchange(request)
+            var answer = try await link.exchange(request)
+            if serverWait?.isActive == true, answer.isAllowed == false,
+                !access.hasVerdict(on: answer.right(for: request))
+            {
+                answer = try await confirm(answer, to: request, over: link)
+            }
             compareClocks(answer)
             try answer.note(request, in: access, at: server, time.now)
             // It answers, but something behind it does not: the next request may do better elsewhere.
             if answer.status >= 500, ways.count > 1 { await ways.doubt(link) }
             return answer
         }
+    }
+
+    /// A new process cannot know whether it had a right before, so the server's readiness tells whether a refusal is final.
+    private func confirm(_ refusal: Answer, to request: Request, over link: APILink) async throws -> Answer {
+        guard try await Self.isReady(link) else {
+            access.serverWasAway(at: time.now)
+            return refusal
+        }
+        // The server may have become ready after the refusal.
+        let answer = try await link.exchange(request)
+        if answer.isAllowed == false { access.refused(answer.right(for: request)) }
+        return answer
+    }
+
+    /// Waits a moment if the command continues a run and the server is down or starting.
+    ///
+    /// - Returns: false if the server is ready: then the error is about this request, and the usual timeout applies.
+    /// - Throws: `ControlError` when the wait gives up.
+    func pausesForServer(after setback: Setback) async throws -> Bool {
+        guard let serverWait, serverWait.isActive else { return false }
+        if !setback.isServersFault, (try? await onSomeWay { try await Self.isReady($0) }) == true { return false }
+        try await serverWait.pause(after: setback.error)
+        return true
+    }
+
+    /// A proxy in front of the API may not pass `/readyz` on, and answers 404.
+    private static func isReady(_ link: APILink) async throws -> Bool {
+        let answer = try await link.exchange(Request(path: "/readyz", purpose: "get /readyz", timeout: .seconds(5)))
+        return answer.isSuccess || answer.status == 404
     }
 
     /// Sends a request and hands over the lines of its answer as they come, until `take` answers false.

@@ -34,6 +34,11 @@ final class AccessRecord: Sendable {
         }
     }
 
+    func hasVerdict(on purpose: String?) -> Bool { record.withLock { $0.verdicts[purpose ?? ""] != nil } }
+
+    /// A server that is ready has refused this.
+    func refused(_ purpose: String?) { record.withLock { $0.verdicts[purpose ?? ""] = false } }
+
     /// - Parameter purpose: nil where the server does not know who asks, and so refuses everything.
     /// - Returns: whether the same request may do better a little later.
     func mayPass(_ purpose: String?, at now: Instant) -> Bool {
@@ -56,7 +61,7 @@ final class AccessRecord: Sendable {
 
 extension APITransport.Answer {
     /// Whether who asks was let in, and may do this; nil where the answer does not tell.
-    private var isAllowed: Bool? {
+    var isAllowed: Bool? {
         switch status {
         case 401: false
         case 403: APIStatus(self).isForbidden ? false : nil
@@ -65,6 +70,9 @@ extension APITransport.Answer {
         }
     }
 
+    /// The right that a refusal is about; nil if the server does not accept the user at all.
+    func right(for request: APITransport.Request) -> String? { status == 401 ? nil : request.purpose }
+
     /// Takes the answer down.
     ///
     /// - Throws: `Setback` for a refusal that may pass.
@@ -72,7 +80,7 @@ extension APITransport.Answer {
         if [502, 503, 504].contains(status) { record.serverWasAway(at: now) }
         guard let isAllowed else { return }
         if isAllowed { return record.allowed(request.purpose) }
-        guard record.mayPass(status == 401 ? nil : request.purpose, at: now) else { return }
+        guard record.mayPass(right(for: request), at: now) else { return }
         let line =
             "\(server): \(status) for \u{201C}\(request.purpose)\u{201D}: the API server may be starting, and refuses "
             + "requests until it has loaded its users and roles"

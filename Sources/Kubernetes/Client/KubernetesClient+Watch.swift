@@ -9,6 +9,7 @@ extension KubernetesClient {
 
     private func follow(_ tell: @escaping @Sendable (ClusterObservation) -> Void) async throws {
         var listing = try await listEverything()
+        transport.serverWait?.end()
         while true {
             tell(.snapshot(listing.cluster))
             let end = try await watchAll(listing, tell)

@@ -45,6 +45,7 @@ package final class KubernetesClient: Sendable {
     ///   - jitter: numbers from 0 to 1, by which pauses between tries differ.
     ///   - startsFirst: single pods start elsewhere before they end here, where nothing speaks against it; else only those
     ///     whose workload asks for it.
+    ///   - serverWait: lets all requests wait for a server that is down, until the cluster is followed.
     ///   - passedOver: told why a way was left for another one.
     /// - Throws: `ControlError`, one line each.
     package static func connect(
@@ -53,20 +54,34 @@ package final class KubernetesClient: Sendable {
         time: any Timepiece,
         rate: RequestRate = .standard,
         startsFirst: Bool = false,
+        serverWait: ServerWait? = nil,
         jitter: @escaping @Sendable () -> Double = { Double.random(in: 0...1) },
         passedOver: @escaping @Sendable (String) -> Void = { _ in }
     ) async throws -> KubernetesClient {
-        let transport = APITransport(routes, userAgent: userAgent, time: time, rate: rate, passedOver: passedOver)
+        let transport = APITransport(
+            routes,
+            userAgent: userAgent,
+            time: time,
+            rate: rate,
+            serverWait: serverWait,
+            passedOver: passedOver
+        )
         do {
-            // At the start a wrong address is likelier than a server that restarts.
-            let brief = Persistence(time: time, jitter: jitter, limit: .seconds(10), waitsForServer: false)
+            // At the start a wrong address is likelier than a server that restarts, unless a run is to be continued.
+            let brief = Persistence(
+                time: time,
+                jitter: jitter,
+                limit: .seconds(10),
+                waitsForServer: false,
+                transport: transport
+            )
             let requester = Requester(transport: transport, persistence: brief)
             let release = try await serverVersion(requester).release
             let policyVersion = try await policyVersion(requester)
             let takesStableEvictions = release.map { $0 >= Version(major: 1, minor: 22) } ?? true
             return KubernetesClient(
                 transport: transport,
-                persistence: Persistence(time: time, jitter: jitter),
+                persistence: Persistence(time: time, jitter: jitter, transport: transport),
                 policyVersion: policyVersion,
                 evictionVersion: takesStableEvictions ? policyVersion : "policy/v1beta1",
                 context: try await transport.link().config.context,

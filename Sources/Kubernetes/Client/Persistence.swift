@@ -10,12 +10,14 @@ struct Persistence: Sendable {
     var limit: Duration = .seconds(30)
     /// Whether a server that nobody answers for may only be restarting.
     var waitsForServer = true
+    /// While a command waits for the server to continue a run, time in which the server is down does not count.
+    var transport: APITransport?
 
     private static let conflictLimit = 8
 
     /// - Throws: the `ControlError` of the last try.
     func run<Value>(_ body: () async throws -> Value) async throws -> Value {
-        let end = time.now + limit
+        var end = time.now + limit
         var pause = Duration.milliseconds(250)
         var conflicts = 0
         while true {
@@ -25,6 +27,10 @@ struct Persistence: Sendable {
                 conflicts += 1
                 guard conflicts < Self.conflictLimit else { throw conflict.error }
             } catch let setback as Setback {
+                if setback.mayPass, limit > .zero, try await transport?.pausesForServer(after: setback) == true {
+                    end = time.now + limit
+                    continue
+                }
                 guard setback.mayPass, waitsForServer || !setback.isAbsence else { throw setback.error }
                 let wait = max(pause * (0.5 + jitter() / 2), setback.retryAfter ?? .zero)
                 // Of a refusal the transport says itself when it is the last word.
