@@ -75,7 +75,7 @@ package struct PoolLimit: Hashable, Sendable {
 
 /// The first wave of workers, kept small.
 package struct Canary: Hashable, Sendable {
-    /// At most this many nodes.
+    /// How many workers are maintained and watched before a wider wave begins.
     package var nodes: Int
     /// How long the wave is watched after it has come back.
     package var soak: Duration
@@ -83,6 +83,14 @@ package struct Canary: Hashable, Sendable {
     package init(nodes: Int, soak: Duration) {
         self.nodes = nodes
         self.soak = soak
+    }
+
+    /// How many of `nodes` still have to be watched after `watched` of them; nil if wider waves may begin.
+    ///
+    /// Where `maxOut` allows no wave that is wider than the canary, one canary wave is enough.
+    static func missing(of nodes: Int, after watched: Int, maxOut: Int) -> Int? {
+        if watched == 0 { return max(1, nodes) }
+        return watched < nodes && nodes < maxOut ? nodes - watched : nil
     }
 }
 

@@ -147,7 +147,7 @@ package struct CampaignPlanner: Sendable {
 /// The hops that have been planned, and the cluster after them.
 private struct HopProgress {
     var state: CampaignState
-    /// The canary is asked for until a wave has been one.
+    /// Its canary has the nodes that the hops so far have not watched yet.
     var policy: Policy
     var waves: [Wave] = []
     private var found: [Finding] = []
@@ -175,13 +175,24 @@ private struct HopProgress {
                 state.carryOut(wave)
             }
             add(bound.bounds)
-            if part.waves.contains(where: \.isCanary) { policy.canary = nil }
+            countCanaries(in: part)
             let planned = Set(part.nodes)
             halt = (hop.controlPlane.first { !planned.contains($0) }).map { (hop, $0) }
         }
         guard halt != nil else { return }
         // As if the hop had gone well, so that the later ones tell of their own obstacles only.
         for name in hop.nodes { state.raise(name, to: hop.version) }
+    }
+
+    private mutating func countCanaries(in part: Plan) {
+        guard let canary = policy.canary else { return }
+        let watched = part.waves.filter(\.isCanary).flatMap(\.nodes).count
+        let missing = Canary.missing(
+            of: canary.nodes,
+            after: watched,
+            maxOut: policy.nodesOut(of: state.cluster.nodes.count)
+        )
+        policy.canary = missing.map { Canary(nodes: $0, soak: canary.soak) }
     }
 
     var findings: [Finding] { found + (idleWaivers ?? []) }

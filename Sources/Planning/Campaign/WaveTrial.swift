@@ -52,7 +52,8 @@ struct WaveTrial {
         if let version = wave.version, let wanted = own.version, version != wanted {
             return (.version, "it takes its nodes to \(version), and \(name) goes to \(wanted)")
         }
-        if wave.isCanary, let canary = plan.policy.canary, nodes.count > canary.nodes {
+        let watched = plan.waves[..<index].filter(\.isCanary).flatMap(\.nodes).count
+        if wave.isCanary, let canary = plan.policy.canary, watched + nodes.count > canary.nodes {
             return (.canary, "it is the canary, kept to \(canary.nodes) of the nodes")
         }
         if let alone = soleObjection { return (.controlPlane, alone) }

@@ -42,10 +42,13 @@ struct Draft {
     /// Nodes that had better leave last, and leave before others.
     var early: Int { waves.early }
 
+    /// Canary waves after the first. Each one is watched for the whole soak time.
+    private var extraCanaries: Int { max(0, waves.count(where: \.isCanary) - 1) }
+
     /// Less is better: nodes left out, pods that wait for their node, waves, nodes that leave too early, rounds, evictions. A
     /// round that need not be is worth two waves.
     var cost: (Int, Int, Int, Int, Int, Int) {
-        (left.count, waits, waves.count + 2 * crowding, early, rounds, evictions)
+        (left.count, waits, waves.count + 2 * crowding + extraCanaries, early, rounds, evictions)
     }
 }
 

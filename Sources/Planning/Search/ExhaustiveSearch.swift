@@ -48,7 +48,7 @@ struct ExhaustiveSearch {
         }
         let workers = draft.left.filter { !task.controlPlane.contains($0) }
         groups += workers.map { [$0] }
-        let most = task.most(isFirstOfWorkers: !hasWorkersOut)
+        let most = task.nextWave(after: draft.waves).most
         if state.indexed.relations.isTrivial || most < 2 { return groups }
         return groups + Self.subsets(of: workers, upTo: min(most, 4))
     }
@@ -83,8 +83,7 @@ struct ExhaustiveSearch {
         var state = state
         var draft = draft
         let isControlPlane = state.wave.nodes.contains { task.controlPlane.contains($0) }
-        let isFirst = !draft.waves.contains { !$0.isControlPlane }
-        let isCanary = !isControlPlane && isFirst && task.canary != nil
+        let isCanary = !isControlPlane && task.nextWave(after: draft.waves).isCanary
         let wave = state.finish(isControlPlane: isControlPlane, isCanary: isCanary)
         draft.waves.append(wave)
         draft.left.removeAll { wave.nodes.contains($0) }

@@ -145,8 +145,9 @@ struct WaveImprovement {
         for wave in first..<assignment.waves.count {
             outcome.starts.append(state)
             let nodes = order(carried + assignment.waves[wave], in: state)
-            carried = build(nodes, wave, assignment.seeds[wave], &state)
-            let isCanary = wave == 0 && start.task.canary != nil
+            // A change may leave a wave empty, so its place in the assignment does not tell whether it is the canary.
+            let (most, isCanary) = start.task.nextWave(after: outcome.waves)
+            carried = build(nodes, upTo: most, assignment.seeds[wave], &state)
             outcome.waves.append(state.finish(isControlPlane: false, isCanary: isCanary))
         }
         outcome.left = carried
@@ -162,8 +163,7 @@ struct WaveImprovement {
     }
 
     /// - Returns: the nodes that could not join.
-    private func build(_ nodes: [Int], _ wave: Int, _ seed: UInt64, _ state: inout WaveState) -> [Int] {
-        let most = start.task.most(isFirstOfWorkers: wave == 0)
+    private func build(_ nodes: [Int], upTo most: Int, _ seed: UInt64, _ state: inout WaveState) -> [Int] {
         let options = WaveState.PlacementOptions(noise: seed == 0 ? 0 : 0.5, seed: seed)
         var refused: [Int] = []
         for node in nodes {

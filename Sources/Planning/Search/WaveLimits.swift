@@ -48,7 +48,7 @@ struct DrainTask: Sendable {
     var leaders: Set<Int> = []
     /// Workers that go last if that costs no extra wave. The pod that leads there then hands over to one that has moved already.
     var late: Set<Int> = []
-    /// How many workers the first wave of them may have, where it is a canary.
+    /// How many workers are maintained and watched before a wider wave begins.
     var canary: Int?
     /// The nodes come back.
     var returnsNodes = true
@@ -57,9 +57,15 @@ struct DrainTask: Sendable {
     var controlPlane: [Int] { servers + etcdNodes }
     var nodes: [Int] { controlPlane + workers }
 
-    /// How many nodes a wave may have at most.
-    func most(isFirstOfWorkers: Bool) -> Int {
-        guard let canary, isFirstOfWorkers else { return limits.maxOut }
-        return min(limits.maxOut, max(1, canary))
+    /// How many nodes the next wave of workers may have, and whether it is a canary.
+    ///
+    /// Budgets or room may keep a canary wave smaller than the policy asks. The next wave is then a canary for the missing nodes.
+    func nextWave(after waves: [DraftWave]) -> (most: Int, isCanary: Bool) {
+        guard let canary else { return (limits.maxOut, false) }
+        let watched = waves.reduce(0) { $0 + ($1.isCanary ? $1.nodes.count : 0) }
+        guard let missing = Canary.missing(of: canary, after: watched, maxOut: limits.maxOut) else {
+            return (limits.maxOut, false)
+        }
+        return (min(limits.maxOut, missing), true)
     }
 }

@@ -84,8 +84,7 @@ struct WaveSearch {
     private var isFirstOfWorkers: Bool { !draft.waves.contains { !$0.isControlPlane } }
 
     private mutating func buildWave() -> DraftWave? {
-        let isCanary = task.canary != nil && isFirstOfWorkers
-        let limit = task.most(isFirstOfWorkers: isFirstOfWorkers)
+        let (limit, isCanary) = task.nextWave(after: draft.waves)
         let isPatient = style.isPatient && enough < .max
         let line = line(upTo: limit)
         if let opening = openingOrder(of: line) {

@@ -5,6 +5,7 @@ extension PlanVerifier {
     /// What is wrong with the order of the waves, by wave.
     func orderFaults(_ waves: [Wave]) -> [[BrokenClaim]] {
         let canary = canaryPlace(waves)
+        var workers = 0
         let last = Dictionary(
             waves.indices.flatMap { index in waves[index].nodes.map { ($0, index) } },
             uniquingKeysWith: max
@@ -12,7 +13,8 @@ extension PlanVerifier {
         return waves.indices.map { index in
             let wave = waves[index]
             let ending = wave.nodes.filter { last[$0] == index }
-            let faults = canaryFaults(wave, isDue: index == canary)
+            let faults = canaryFaults(wave, isFirst: index == canary, after: workers)
+            if wave.nodes.contains(where: { !controlPlane.contains($0) }) { workers += wave.nodes.count }
             return leaderFaults(waves, at: index) + faults.map { .wave($0, wave: wave.number) }
                 + leftBehind(ending, in: wave)
         }
@@ -23,10 +25,17 @@ extension PlanVerifier {
         policy.canary == nil ? nil : waves.firstIndex { !$0.nodes.allSatisfy(controlPlane.contains) }
     }
 
-    private func canaryFaults(_ wave: Wave, isDue: Bool) -> [BrokenClaim.WaveFault] {
-        guard isDue, let canary = policy.canary else { return wave.isCanary ? [.needlessCanary] : [] }
-        if !wave.isCanary { return [.noCanary] }
-        return wave.nodes.count > canary.nodes ? [.canaryTooBig(wave.nodes.count, limit: canary.nodes)] : []
+    /// Later waves may be canaries too, until the policy's number of workers has left. They need not be: plans of earlier
+    /// releases have one canary wave, however small.
+    ///
+    /// - Parameter workers: how many have left in the waves before.
+    private func canaryFaults(_ wave: Wave, isFirst: Bool, after workers: Int) -> [BrokenClaim.WaveFault] {
+        guard wave.isCanary else { return isFirst ? [.noCanary] : [] }
+        guard let canary = policy.canary, workers < canary.nodes, !wave.nodes.allSatisfy(controlPlane.contains) else {
+            return [.needlessCanary]
+        }
+        let count = workers + wave.nodes.count
+        return count > canary.nodes ? [.canaryTooBig(count, limit: canary.nodes)] : []
     }
 
     /// A leader leaves after the other control-plane nodes that the plan brings to the same version.
