@@ -134,7 +134,7 @@ extension CampaignRun {
                 if let wait = rollout.wordsOfWork(on: node) { report(.notice(wait)) }
                 return [.cordoned(node: node)]
             case .gone: return [.skipped(node: node, because: .gone)]
-            case .foreign where rollout.isWaived(node): return [.cordoned(node: node)]
+            case .foreign(let owner) where rollout.acceptsCordon(of: node, by: owner): return [.cordoned(node: node)]
             case .foreign(let owner): return [.skipped(node: node, because: .cordoned(by: owner))]
             }
         } catch ControlError.denied(let reason) {
@@ -165,7 +165,7 @@ extension CampaignRun {
                 if let job = setup.jobs[node] { await shell.leave(job.target) }
                 return [.uncordoned(node: node)]
             case .nothingToDo: return [.foundOpen(node: node), .uncordoned(node: node)]
-            case .foreign(let owner) where rollout.isWaived(node):
+            case .foreign(let owner) where rollout.acceptsCordon(of: node, by: owner):
                 return [.left(node: node, reason: "as before, by \(owner ?? "somebody else")")]
             case .foreign(let owner) where !rollout.isAborting && rollout.nodes[node]?.needsNoReturn == true:
                 return [.skipped(node: node, because: .cordoned(by: owner))]

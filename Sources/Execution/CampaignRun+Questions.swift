@@ -76,7 +76,9 @@ extension CampaignRun {
         }
         // One that a step has taken out of the cluster, or that is down, has nothing to lose.
         guard let seen = view.node(node) else { return nil }
-        if !rollout.isOwn(seen), !rollout.isWaived(node), let events = try await takeBack(node) {
+        if !rollout.isOwn(seen), !rollout.isWaived(node), !rollout.hasAcceptedCordon(seen),
+            let events = try await takeBack(node)
+        {
             throw StepRefusal(events: events)
         }
         if let pods = rollout.podsToLeave(node), pods > 0, seen.ready {

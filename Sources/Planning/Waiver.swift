@@ -7,8 +7,11 @@ package struct Waiver: Hashable, Sendable {
     package var subject: String
     package var reason: String
     package var expires: Instant
+    /// If set, the waiver accepts only a cordon of this owner, and no hold or other work on the node.
+    package var cordonOwner: String?
 
-    package init(rule: Finding.Rule, subject: String, reason: String, expires: Instant) {
+    package init(rule: Finding.Rule, subject: String, reason: String, expires: Instant, cordonOwner: String? = nil) {
+        self.cordonOwner = cordonOwner
         self.rule = rule
         self.subject = subject
         self.reason = reason
@@ -47,7 +50,9 @@ extension Pod {
 extension Policy {
     /// Whether an obstacle of `rule` on any of `subjects` is waived at `moment`.
     package func waives(_ rule: Finding.Rule, subjects: [String], at moment: Instant) -> Bool {
-        waivers.contains { $0.rule == rule && moment < $0.expires && subjects.contains($0.subject) }
+        waivers.contains {
+            $0.rule == rule && $0.cordonOwner == nil && moment < $0.expires && subjects.contains($0.subject)
+        }
     }
 }
 

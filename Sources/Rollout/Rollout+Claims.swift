@@ -12,7 +12,8 @@ extension Rollout {
         for node in unclaimed {
             guard let progress = nodes[node], progress.isCordoned, !progress.isUntouched, outline.returnsNodes,
                 [.draining, .servicing].contains(progress.failure?.phase ?? progress.phase),
-                let seen = view?.node(node), seen.ready, !isOwn(seen), !isWaived(node)
+                let seen = view?.node(node), seen.ready, !isOwn(seen), !isWaived(node),
+                !hasAcceptedCordon(seen)
             else { continue }
             let steps = outline.steps[node, default: []].count
             let owner = seen.unschedulable ? seen.cordonOwner ?? "" : nil
@@ -31,11 +32,22 @@ extension Rollout {
         node.unschedulable && (node.cordonOwner.map { $0 == outline.run ?? $0 } ?? false)
     }
 
-    /// Somebody else's cordon is no reason to pass the node by.
+    /// True if a valid `foreign-cordon` or `foreign-work` waiver accepts any cordon or hold of this node.
     package func isWaived(_ node: String) -> Bool {
         outline.waivers.contains {
             [.foreignCordon, .foreignWork].contains($0.rule) && $0.subject == node && now < $0.expires
+                && $0.cordonOwner == nil
         }
+    }
+
+    /// True if a valid waiver accepts the cordon that `owner` has on this node.
+    package func acceptsCordon(of node: String, by owner: String?) -> Bool {
+        isWaived(node) || outline.waivers.contains { $0.isForCordon(of: node, by: owner) && now < $0.expires }
+    }
+
+    /// True if the node is cordoned, and a valid waiver accepts that cordon.
+    package func hasAcceptedCordon(_ node: Node) -> Bool {
+        node.unschedulable && acceptsCordon(of: node.name, by: node.cordonOwner)
     }
 
     /// Notes which nodes of the run the cluster has shown closed: only those can have been opened since.

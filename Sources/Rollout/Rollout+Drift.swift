@@ -51,7 +51,8 @@ extension Rollout {
     func isHeldByOthers(_ node: String, _ view: LiveCluster) -> Bool {
         // Whoever drains a node for good means it, cordoned or not.
         guard outline.returnsNodes, let seen = view.node(node) else { return false }
-        return (seen.unschedulable && !isOwn(seen) || holding(seen, view) != nil) && !isWaived(node)
+        let isCordonedByOthers = seen.unschedulable && !isOwn(seen) && !hasAcceptedCordon(seen)
+        return (isCordonedByOthers || holding(seen, view) != nil) && !isWaived(node)
     }
 
     private func hasOthersToServe(_ view: LiveCluster) -> Bool {

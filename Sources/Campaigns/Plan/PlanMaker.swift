@@ -65,14 +65,7 @@ package struct PlanMaker: Sendable {
     private func accepting(ownCordonsIn campaign: Campaign, _ policy: Policy, at now: Instant) -> Policy {
         var policy = policy
         let own = cluster.nodes.filter { $0.unschedulable && $0.cordonOwner == Operator.name && campaign.includes($0) }
-        policy.waivers += own.map { node in
-            Waiver(
-                rule: .foreignCordon,
-                subject: node.name,
-                reason: "\(Operator.name) has cordoned it, and makes this plan",
-                expires: now + Self.ownCordonsHold
-            )
-        }
+        policy.waivers += own.map { .ownCordon(of: $0.name, by: Operator.name, expires: now + Self.ownCordonsHold) }
         return policy
     }
 

@@ -65,8 +65,7 @@ struct VerifyCommand: AsyncParsableCommand {
         try await Failures.reporting {
             let plan = try source().plan
             let cluster = try await snapshot.read(try site.settings(), at: site).cluster
-                .namingCordons(except: nil)
-            let verifier = PlanVerifier(cluster: cluster, policy: plan.policy, campaign: plan.campaign)
+            let verifier = PlanVerifier(beforeRunOn: cluster, policy: plan.policy, campaign: plan.campaign)
             let claims = verifier.brokenClaims(of: plan, at: SystemTime().now)
             let verdict = PlanVerdict(claims, of: plan, named: self.plan)
             try Console.result(verdict, as: output, text: verdict.text(isVerbose: verbose))

@@ -4,6 +4,7 @@ package import ClusterModel
 /// anything else in one.
 package struct CampaignPlanner: Sendable {
     private let cluster: Cluster
+    private let ownCordons: [Waiver]
     private let policy: Policy
     private let campaign: Campaign
     private let playbook: AttachedPlaybook?
@@ -27,7 +28,8 @@ package struct CampaignPlanner: Sendable {
         estimates: DurationEstimates = DurationEstimates(),
         run: String? = nil
     ) {
-        self.cluster = campaign.foreseen(in: cluster).namingCordons(except: run)
+        ownCordons = policy.ownCordons(in: cluster)
+        self.cluster = campaign.foreseen(in: cluster).namingCordons(except: run, accepting: ownCordons)
         self.policy = policy
         self.campaign = campaign
         self.playbook = playbook
@@ -103,7 +105,7 @@ package struct CampaignPlanner: Sendable {
             createdAt: createdAt,
             estimates: estimates
         )
-        (planner.effort, planner.detail) = (effort, detail)
+        (planner.effort, planner.detail, planner.ownCordons) = (effort, detail, ownCordons)
         return planner
     }
 

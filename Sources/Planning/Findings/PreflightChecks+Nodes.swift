@@ -58,6 +58,10 @@ extension PreflightChecks {
     private mutating func lookForOthers(_ index: Int) {
         let node = indexed.node(index)
         let work = foreignWork[node.name]
+        let owner = waivers.ownCordon(of: node.name)?.cordonOwner
+        if let owner {
+            block(index, .foreignCordon, message: "\(node.name) was cordoned by \(owner)", fix: "nothing to do")
+        }
         if let work, work.isCertain {
             block(
                 index,
@@ -65,7 +69,7 @@ extension PreflightChecks {
                 message: work.description(on: node.name),
                 fix: Self.fix(for: work, on: node.name)
             )
-        } else if node.unschedulable, node.cordonOwner == nil {
+        } else if node.unschedulable, node.cordonOwner == nil, owner == nil {
             block(
                 index,
                 .foreignCordon,

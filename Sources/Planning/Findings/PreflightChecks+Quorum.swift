@@ -112,7 +112,7 @@ extension PreflightChecks {
             let fix: Message = "wait until \(work.worker) is done with \(node.name), then plan again"
             return Absence(why: work.description(on: node.name), fix: fix)
         }
-        if node.unschedulable, node.cordonOwner == nil, !isWaived {
+        if node.unschedulable, node.cordonOwner == nil, !isWaived, waivers.ownCordon(of: node.name) == nil {
             let hint: Message = foreignWork[node.name].map { ", and \($0.description(on: "it"))" } ?? ""
             let why: Message = "somebody has \(terms.cordoned) \(node.name)\(hint)"
             return Absence(why: why, fix: "ask who did, and wait until they are done")

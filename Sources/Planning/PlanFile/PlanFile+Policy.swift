@@ -18,6 +18,8 @@ struct PolicyEntry: Hashable, Codable {
         var reason: String
         /// RFC 3339 in UTC.
         var expires: String
+        /// Only a cordon of this owner is accepted.
+        var cordonOwner: String?
     }
 
     var maxOut: String
@@ -125,6 +127,7 @@ extension PolicyEntry.WaiverEntry {
         subject = waiver.subject
         reason = waiver.reason
         expires = "\(waiver.expires)"
+        cordonOwner = waiver.cordonOwner
     }
 
     fileprivate func waiver(at place: String) throws(PlanFileError) -> Waiver {
@@ -134,6 +137,10 @@ extension PolicyEntry.WaiverEntry {
         guard let expires = Instant(text: expires) else {
             throw .value(at: "\(place).expires", found: expires, expected: "a time as 2026-12-24T00:00:00Z")
         }
-        return Waiver(rule: rule, subject: subject, reason: reason, expires: expires)
+        if cordonOwner != nil, rule != .foreignCordon {
+            throw .value(at: "\(place).rule", found: rule.rawValue, expected: "foreign-cordon, as it has a cordonOwner")
+        }
+        let owner = cordonOwner ?? Waiver.cordonOwner(of: rule, inReason: reason)
+        return Waiver(rule: rule, subject: subject, reason: reason, expires: expires, cordonOwner: owner)
     }
 }

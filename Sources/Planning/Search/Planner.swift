@@ -15,6 +15,8 @@ package struct Planner: Sendable {
     package var effort = Planner.thorough
     /// What the plan tells beside its waves.
     package var detail = PlanDetail.everything
+    /// See ``Policy/ownCordons(in:)``.
+    var ownCordons: [Waiver] = []
 
     package static let thorough = 800
 
@@ -40,7 +42,7 @@ package struct Planner: Sendable {
 
     /// Never fails: what cannot be planned is an obstacle among the plan's findings, and the rest is planned.
     package func plan() -> Plan {
-        let waivers = Waivers(policy: policy, moment: createdAt)
+        let waivers = Waivers(policy: policy, moment: createdAt, ownCordons: ownCordons)
         let indexed = IndexedCluster(cluster, waivers: waivers, letsPodsWait: campaign.letsPodsWait)
         let ledger = BudgetLedger(cluster: cluster, defaultBudget: policy.defaultBudget, waivers: waivers)
         var checks = PreflightChecks(

@@ -7,12 +7,15 @@ struct Waivers: Sendable {
     /// Those that hold, the first of each rule and subject.
     private let bySubject: [Finding.Rule: [String: Waiver]]
     private let waivesPlaces: Bool
+    private let ownCordons: [Waiver]
 
-    init(policy: Policy, moment: Instant) {
+    /// - Parameter ownCordons: see ``Policy/ownCordons(in:)``. Other waivers with a `cordonOwner` do not count.
+    init(policy: Policy, moment: Instant, ownCordons: [Waiver] = []) {
+        self.ownCordons = ownCordons.filter { moment < $0.expires }
         self.policy = policy
         self.moment = moment
         var bySubject: [Finding.Rule: [String: Waiver]] = [:]
-        for waiver in policy.waivers where moment < waiver.expires {
+        for waiver in policy.waivers where moment < waiver.expires && waiver.cordonOwner == nil {
             if bySubject[waiver.rule]?[waiver.subject] == nil {
                 bySubject[waiver.rule, default: [:]][waiver.subject] = waiver
             }
@@ -72,8 +75,12 @@ extension Waivers {
         return rule.isWaivable ? [rule] : []
     }
 
+    /// The waiver for the cordon that the plan's author has on the node, if any.
+    func ownCordon(of node: String) -> Waiver? { ownCordons.first { $0.subject == node } }
+
     /// The waiver by which a campaign goes on in spite of an obstacle, if any.
     func answer(to rule: Finding.Rule, _ subjects: [String]) -> Waiver? {
-        Self.family(of: rule).lazy.compactMap { waiver($0, subjects) }.first
+        if rule == .foreignCordon, let own = subjects.lazy.compactMap(ownCordon).first { return own }
+        return Self.family(of: rule).lazy.compactMap { waiver($0, subjects) }.first
     }
 }

@@ -34,7 +34,7 @@ extension PlanVerifier.Replay {
 
     /// Somebody else has the node.
     func foreignFault(of node: Node) -> BrokenClaim.NodeFault? {
-        let isCordoned = node.unschedulable && !isOwnCordon(node)
+        let isCordoned = node.unschedulable && !isOwnCordon(node) && !waivers.ownCordons.contains(node.name)
         let work = worker(on: node)
         guard isCordoned || work != nil else { return nil }
         if waives(.foreignCordon, node: node.name) || waives(.foreignWork, node: node.name) { return nil }

@@ -13,6 +13,8 @@ package struct PlanVerifier: Sendable {
     let campaign: Campaign
     /// The run whose own cordons are no obstacle; nil lets every run of ours pass, and no other.
     let run: String?
+    /// See ``Policy/ownCordons(in:)``.
+    var ownCordons: [Waiver]
     let nodeIndices: [String: Int]
     /// By the label of the host: its nodes, ascending.
     let hosts: [String: [Int]]
@@ -45,6 +47,7 @@ package struct PlanVerifier: Sendable {
         self.policy = policy
         self.campaign = campaign
         self.run = run
+        ownCordons = policy.ownCordons(in: present)
         nodeIndices = Dictionary(zip(cluster.nodes.map(\.name), 0...), uniquingKeysWith: { first, _ in first })
         hosts = Self.hosts(among: cluster.nodes)
         let staysWithNode = cluster.mapByTraits { !$0.role.needsAnotherNode }
@@ -74,6 +77,13 @@ package struct PlanVerifier: Sendable {
         images = ImageCensus(cluster)
         let failures = policy.jobs.letsJobsEnd ? [:] : cluster.workloads.compactMapValues(\.jobFailures)
         jobFailures = failures.filter { $0.value.count >= $0.value.limit }
+    }
+
+    /// For a plan that no run has begun: every cordon is foreign, except those that the policy accepts.
+    package init(beforeRunOn cluster: Cluster, policy: Policy, campaign: Campaign) {
+        let accepted = policy.ownCordons(in: cluster)
+        self.init(cluster: cluster.namingCordons(except: nil, accepting: accepted), policy: policy, campaign: campaign)
+        ownCordons = accepted
     }
 
     /// The same for whoever only asks for room: no budget holds anybody.

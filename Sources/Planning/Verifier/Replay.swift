@@ -31,7 +31,7 @@ extension PlanVerifier {
             self.verifier = verifier
             self.moment = moment
             let cluster = verifier.cluster
-            let waivers = WaivedRules(verifier.policy, at: moment)
+            let waivers = WaivedRules(verifier.policy, ownCordons: verifier.ownCordons, at: moment)
             self.waivers = waivers
             allowed = verifier.disruptionsAllowed.limits.map(waivers.allowed)
             home = Array(repeating: nil, count: cluster.pods.count)

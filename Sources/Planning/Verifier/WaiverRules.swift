@@ -3,9 +3,13 @@ import ClusterModel
 /// The waivers of a policy that hold at one moment.
 struct WaivedRules: Sendable {
     private let waivers: [Waiver]
+    /// Nodes whose present cordon is the one that the plan's author has accepted.
+    let ownCordons: Set<String>
 
-    init(_ policy: Policy, at moment: Instant?) {
-        waivers = moment.map { moment in policy.waivers.filter { moment < $0.expires } } ?? []
+    init(_ policy: Policy, ownCordons: [Waiver], at moment: Instant?) {
+        func holds(_ waiver: Waiver) -> Bool { moment.map { $0 < waiver.expires } ?? false }
+        waivers = policy.waivers.filter { holds($0) && $0.cordonOwner == nil }
+        self.ownCordons = Set(ownCordons.filter(holds).map(\.subject))
     }
 
     func cover(_ rules: Set<Finding.Rule>, _ subjects: [String]) -> Bool {
