@@ -45,11 +45,11 @@ package struct PlanMaker: Sendable {
             estimates: estimates
         )
         let patience = Patience.ofTerminal(SystemTime())
-        let plan = try await patience.during("searching for the best order") {
-            planner.plan().knowingNodes(of: cluster)
+        let best = try await patience.during("searching for the best order") { planner.plan() }
+        try playbook?.checkVersions(of: best)
+        let plan = try await patience.during("proving the plan") {
+            try planner.proven(best, on: cluster).knowingNodes(of: cluster)
         }
-        try playbook?.checkVersions(of: plan)
-        try await patience.during("proving the plan") { try prove(plan) }
         let notes = try PlanNotes(
             on: plan,
             settings,
@@ -70,11 +70,4 @@ package struct PlanMaker: Sendable {
     }
 
     private static let ownCordonsHold: Duration = .seconds(30 * 86_400)
-
-    /// What is not proven is not printed as a plan.
-    private func prove(_ plan: Plan) throws {
-        let verifier = PlanVerifier(cluster: cluster, policy: plan.policy, campaign: plan.campaign)
-        guard let claim = verifier.brokenClaims(of: plan).first else { return }
-        throw Objection("the plan did not pass its own proof, so none is given: \(claim)")
-    }
 }

@@ -106,17 +106,14 @@ package struct AfterTrial {
         } else {
             campaign.step = UpgradeStep(.back, from: trial.to, to: trial.from)
         }
-        let plan = CampaignPlanner(
+        let planner = CampaignPlanner(
             cluster: cluster,
             policy: old.policy,
             campaign: campaign,
             playbook: old.playbook,
             createdAt: SystemTime().now
-        ).plan()
-        let verifier = PlanVerifier(cluster: cluster, policy: plan.policy, campaign: plan.campaign)
-        if let claim = verifier.brokenClaims(of: plan).first {
-            throw CommandFailure("\(option): the plan did not pass its own proof, so nothing is done: \(claim)")
-        }
+        )
+        let plan = try planner.proven(planner.plan(), on: cluster)
         // A control plane with two versions for good is worse than a wait.
         let servers = cluster.controlPlane.servers.keys
         if let node = servers.sorted().first(where: { !plan.nodes.contains($0) }) {

@@ -14,6 +14,8 @@ package struct CampaignPlanner: Sendable {
     package var effort = Planner.thorough
     /// What the plan tells beside its waves.
     package var detail = PlanDetail.everything
+    /// See ``Planner/draftProof``.
+    var draftProof: PlanProof?
 
     /// - Parameters:
     ///   - playbook: what a run does on each node; the plan carries it along.
@@ -106,6 +108,7 @@ package struct CampaignPlanner: Sendable {
             estimates: estimates
         )
         (planner.effort, planner.detail, planner.ownCordons) = (effort, detail, ownCordons)
+        planner.draftProof = draftProof
         return planner
     }
 

@@ -6,6 +6,8 @@ struct HopSearch {
     var effort: Int
     /// As many rounds as a drain has time for.
     var mostRounds: Int
+    /// A draft that fails this check does not replace the one before it.
+    var isSound: (Draft) -> Bool
 
     /// Pods wait for their own node only where it could not leave otherwise.
     ///
@@ -16,8 +18,12 @@ struct HopSearch {
         start.podsWaitingForNode = found.end.podsWaitingForNode
         let ready = readyForWorkers(found.draft, from: start)
         let merging = WaveMerging(draft: found.draft, start: ready, mostRounds: mostRounds)
-        let result = merging.isWorthTrying ? merging.merged() ?? found : found
-        return ordered(result, from: ready)
+        let merged = sound(merging.isWorthTrying ? merging.merged() : nil) ?? found
+        return sound(ordered(merged, from: ready)) ?? merged
+    }
+
+    private func sound(_ found: (draft: Draft, end: WaveState)?) -> (draft: Draft, end: WaveState)? {
+        found.flatMap { isSound($0.draft) ? $0 : nil }
     }
 
     /// A full cluster may not stay as planned: whatever is hard to move goes first.
@@ -90,7 +96,10 @@ struct HopSearch {
             let outcome = search.run()
             tries += search.tries - start.tries
             guard let (draft, end) = outcome else { continue }
-            if best.map({ draft.cost < $0.draft.cost }) ?? true { best = (draft, end) }
+            if best.map({ draft.cost < $0.draft.cost }) ?? true {
+                guard isSound(draft) else { continue }
+                best = (draft, end)
+            }
             if isBig ? bounds.areNearlyMet(by: draft) : bounds.areMet(by: draft) { break }
         }
         var found = best ?? (Draft(left: start.task.nodes), start)
@@ -109,7 +118,7 @@ struct HopSearch {
         pods: Int
     ) -> (draft: Draft, end: WaveState) {
         if pods > 24 || start.task.nodes.count > 8 { return found }
-        return ExhaustiveSearch(start: start, best: found, steps: 4_000).best
+        return sound(ExhaustiveSearch(start: start, best: found, steps: 4_000).best) ?? found
     }
 
     private func improved(
@@ -121,6 +130,7 @@ struct HopSearch {
         let ready = readyForWorkers(found.draft, from: start)
         let steps = min(8 * effort, 1_500_000 / (pods + 10 * start.phase.count))
         var improvement = WaveImprovement(found.draft, end: found.end, from: ready, bounds: bounds, steps: steps)
+        improvement.isSound = isSound
         improvement.run()
         return improvement.best
     }

@@ -17,6 +17,8 @@ package struct Planner: Sendable {
     package var detail = PlanDetail.everything
     /// See ``Policy/ownCordons(in:)``.
     var ownCordons: [Waiver] = []
+    /// If set, the search keeps only drafts that pass it. That costs a proof for each better draft.
+    var draftProof: PlanProof?
 
     package static let thorough = 800
 
@@ -58,7 +60,20 @@ package struct Planner: Sendable {
         let task = drainTask(for: checks.able, indexed)
         var start = WaveState(indexed: indexed, ledger: ledger, task: task)
         start.podsWaitingForNode = checks.podsWaitingForNode
-        let search = HopSearch(indexed: indexed, ledger: ledger, effort: effort, mostRounds: estimates.mostRounds)
+        let writer = WaveWriter(
+            indexed: indexed,
+            ledger: ledger,
+            task: task,
+            standing: cluster.pods,
+            version: campaign.targetVersion
+        )
+        let search = HopSearch(
+            indexed: indexed,
+            ledger: ledger,
+            effort: effort,
+            mostRounds: estimates.mostRounds,
+            isSound: draftCheck(writer)
+        )
         let (draft, end) = search.best(from: start)
         let planned = draft.waves.flatMap(\.nodes)
         let settled = Set(planned + draft.left)
@@ -73,13 +88,6 @@ package struct Planner: Sendable {
             task: drainTask(for: planned, indexed),
             podsWaitingForNode: end.podsWaitingForNode
         )
-        let writer = WaveWriter(
-            indexed: indexed,
-            ledger: ledger,
-            task: task,
-            standing: cluster.pods,
-            version: campaign.targetVersion
-        )
         return Plan(
             campaign: campaign,
             policy: policy,
@@ -90,6 +98,23 @@ package struct Planner: Sendable {
             findings: checks.sortedFindings,
             bounds: bounds.bounds
         )
+    }
+
+    private func draftCheck(_ writer: WaveWriter) -> (Draft) -> Bool {
+        guard let draftProof else { return { _ in true } }
+        var verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign)
+        verifier.ownCordons = ownCordons
+        return { [verifier] draft in
+            let plan = Plan(
+                campaign: campaign,
+                policy: policy,
+                createdAt: createdAt,
+                waves: writer.waves(draft.waves),
+                findings: [],
+                bounds: Bounds(waves: 0, rounds: 0, evictions: 0)
+            )
+            return draftProof(verifier, plan).isEmpty
+        }
     }
 
     private func drainTask(for nodes: [Int], _ indexed: IndexedCluster) -> DrainTask {

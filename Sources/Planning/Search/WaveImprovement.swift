@@ -10,6 +10,8 @@ struct WaveImprovement {
     /// How many assignments are still carried out.
     var steps: Int
     var best: (draft: Draft, end: WaveState)
+    /// A better draft is kept only if it passes this check.
+    var isSound: (Draft) -> Bool = { _ in true }
 
     /// - Parameters:
     ///   - start: where the pods stand when the workers' turn comes.
@@ -114,7 +116,7 @@ struct WaveImprovement {
 
     mutating func keep(_ outcome: Outcome) {
         let draft = draft(of: outcome)
-        if draft.cost < best.draft.cost { best = (draft, outcome.end) }
+        if draft.cost < best.draft.cost, isSound(draft) { best = (draft, outcome.end) }
     }
 
     /// With the control plane's part.

@@ -1,0 +1,21 @@
+import ClusterModel
+import Planning
+import Ports
+import Terminal
+
+extension CampaignPlanner {
+    /// The plan if it passes the proof, or else the last draft that does.
+    ///
+    /// - Throws: ``Ports/Objection`` if no draft passes.
+    func proven(_ plan: Plan, on cluster: Cluster) throws -> Plan {
+        switch prove(plan, by: PlanVerifier(cluster: cluster, policy: plan.policy, campaign: plan.campaign)) {
+        case .proven: return plan
+        case .replaced(let other, let claim):
+            Console.note(
+                "evenkeel: the best draft did not pass the proof, so an earlier, proven one is given: \(claim)"
+            )
+            return other
+        case .refused(let claim): throw Objection("the plan did not pass its own proof, so none is given: \(claim)")
+        }
+    }
+}
