@@ -192,7 +192,7 @@ let package = Package(
             data: ["Recordings", "Snapshots"]
         ),
         tests(of: "NodeAccess", ["ClusterModel", "Etcd", "Playbooks", "Ports", "Rollout", "SSH", nioCore, nioPosix]),
-        tests(of: "Planning", ["ClusterModel"]),
+        tests(of: "Planning", ["Campaigns", "ClusterModel", "Playbooks"]),
         tests(of: "Playbooks", ["ClusterModel", yams], data: ["Problems"]),
         tests(of: "Practice", ["ClusterModel", "HTTP"], data: ["Recordings"]),
         tests(of: "Releases", ["ClusterModel"]),
@@ -224,7 +224,7 @@ let package = Package(
             exclude: ["Field", "Golden", "Snapshots"],
             swiftSettings: strict
         ),
-        tests(of: "Doctor", ["ClusterModel", "Etcd", "NodeAccess", "Ports"]),
+        tests(of: "Doctor", ["ClusterModel", "Etcd", "NodeAccess", "Planning", "Ports"]),
         tests(of: "Etcd", ["ClusterModel"]),
         tests(of: "HTTP", ["LibCrypto", nioCore, nioHTTP1, nioPosix]),
         tests(of: "LibCrypto"),

@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+package import Planning
 package import Ports
 
 /// What is wrong with a cluster, the worst first.
@@ -34,8 +34,16 @@ package struct Diagnosis: Encodable {
         case apiVersion, kind, system, version, nodes, pods, checksPassed, notes, nextReleases, findings
     }
 
-    /// - Parameter system: the orchestrator's name.
-    package init(of cluster: Cluster, in system: String = "Kubernetes", _ report: HealthReport, at now: Instant) {
+    /// - Parameters:
+    ///   - system: the orchestrator's name.
+    ///   - waivers: those of the settings. An obstacle to the next upgrade that they accept is only a warning.
+    package init(
+        of cluster: Cluster,
+        in system: String = "Kubernetes",
+        _ report: HealthReport,
+        waivers: [Waiver] = [],
+        at now: Instant
+    ) {
         (self.system, terms) = (system, cluster.terms)
         version = cluster.serverVersion.map { "\($0)" }
         nodes = cluster.nodes.count
@@ -45,7 +53,8 @@ package struct Diagnosis: Encodable {
         lookAtCertificates(report, now)
         lookAtAPIs(report, cluster.serverVersion)
         lookAtVersions(cluster)
-        lookAtNextReleases(cluster, deprecated: report.deprecated)
+        lookAtEmulation(cluster)
+        lookAtNextReleases(cluster, deprecated: report.deprecated, waivers: waivers.filter { now < $0.expires })
         lookAtNodes(report)
         lookAtOffMarks(cluster)
         lookAtCordons(cluster)

@@ -28,6 +28,8 @@ package struct Finding: Hashable, Sendable {
     package var outage: Message?
     /// What a release takes away or demands, if it is about that.
     package var fact: FactReference?
+    /// Of a node that waits for the control plane: the control-plane nodes that cannot be upgraded.
+    package var waitsFor: [String] = []
     /// What is wrong, with its numbers.
     package var problem: Message
     /// What to do about it.

@@ -1,3 +1,5 @@
+package import ClusterModel
+
 /// What a release holds against a node, an object or an argument.
 package struct Concern: Hashable, Sendable {
     package var fact: ReleaseFact
@@ -5,7 +7,12 @@ package struct Concern: Hashable, Sendable {
     /// What is concerned, and what happens to it.
     package var message: String
     /// What to do about it.
-    package var fix: String
+    package var fix: Message
+    /// The program that is concerned; nil if the fact names none.
+    package var component: String?
+
+    /// Whether it is about etcd, a kubelet or kube-proxy. A trial upgrade leaves these at their versions.
+    package var isBeyondTrial: Bool { fact.kind == .etcd || ["etcd", "kubelet", "kube-proxy"].contains(component) }
 
     /// - Parameter subject: who has or does what, to be followed by `: from 1.35 on`.
     init(_ fact: ReleaseFact, _ subject: String, effect: String, weight: ReleaseFact.Weight? = nil, fix: String? = nil)
@@ -13,6 +20,7 @@ package struct Concern: Hashable, Sendable {
         self.fact = fact
         self.weight = weight ?? fact.weight
         message = "\(subject): from 1.\(fact.minor) on \(effect)"
-        self.fix = fix ?? fact.advice
+        self.fix = Message(fix ?? fact.advice)
+        component = fact.component
     }
 }

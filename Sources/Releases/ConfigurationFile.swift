@@ -90,9 +90,12 @@ package enum ConfigurationFile {
 }
 
 extension ComponentArgument {
+    /// Makes a program of the control plane behave as an older minor. It stays in the manifest through upgrades.
+    package static let emulatedVersion = "--emulated-version"
+
     /// What of it matters to any release: of most only that it is there, as values may be secrets. Nil where nothing does.
     package var trimmed: ComponentArgument? {
-        if [Self.controlGroups, Self.refusesOldGroups].contains(name) { return self }
+        if [Self.controlGroups, Self.refusesOldGroups, Self.emulatedVersion].contains(name) { return self }
         let facts = ReleaseTable.kubernetes.facts(about: self)
         if facts.isEmpty { return nil }
         var argument = self

@@ -56,13 +56,37 @@ package struct ReleaseCheck: Sendable {
         let matches = (own[node.name] ?? []) + common.filter { runs($0.argument.component, on: node) }
         var found = matches.compactMap { match -> Concern? in
             guard match.fact.isCrossed(from: old, to: new), isMet(match.fact, by: node, old, new) else { return nil }
-            return concern(of: node, match, to: new, handled)
+            var concern = concern(of: node, match, to: new, handled)
+            concern.component = match.argument.component
+            return concern
         }
         for fact in table.ofNodes where fact.isCrossed(from: old, to: new) {
             guard isMet(fact, by: node, old, new), let subject = subject(of: fact, node) else { continue }
-            found.append(Concern(fact, subject.text, effect: fact.effect ?? "", weight: subject.weight))
+            found.append(concern(fact, subject.text, weight: subject.weight))
         }
         return found + skippedCleaners(node, old, new, handled)
+    }
+
+    /// One concern for all these nodes, whose members of etcd are too old for the fact.
+    package func concern(_ fact: ReleaseFact, ofMembers nodes: [String]) -> Concern {
+        let versions = Set(nodes.compactMap(memberVersion)).sorted().map { "\($0)" }.joined(separator: " and ")
+        let subject = "\(nodes.joined(separator: ", ")) \(nodes.count == 1 ? "runs" : "run") etcd \(versions)"
+        return concern(fact, subject, weight: nil)
+    }
+
+    private func concern(_ fact: ReleaseFact, _ subject: String, weight: ReleaseFact.Weight?) -> Concern {
+        var concern = Concern(fact, subject, effect: fact.effect ?? "", weight: weight)
+        if mayBeOfKubeadm, let own = fact.withKubeadm {
+            concern.fix = "\(Message(own.remedy)): \(command: Message(own.command))"
+        }
+        return concern
+    }
+
+    /// The version of the node's member of etcd, after the minors through which the plan has taken the node so far.
+    private func memberVersion(on node: String) -> Version? {
+        guard let present = cluster.memberVersions[node] else { return nil }
+        let brought = cluster.evidence.passedMinors[node, default: []].compactMap(table.etcdMinor).max()
+        return brought.flatMap { $0.isOfLaterMinor(than: present) ? $0 : nil } ?? present
     }
 
     /// A program with a configuration for all nodes runs on those where it belongs.
@@ -131,7 +155,7 @@ extension ReleaseCheck {
             }
         }
         if let member = when.member {
-            guard let version = cluster.memberVersions[node.name], let limit = Version(member) else { return false }
+            guard let version = memberVersion(on: node.name), let limit = Version(member) else { return false }
             // Once a member has the next minor, the others follow: half-way is no place to stay.
             let isUnderWay = cluster.memberVersions.values.contains { $0.isOfLaterMinor(than: limit) }
             guard version < limit, !isUnderWay else { return false }
@@ -147,7 +171,7 @@ extension ReleaseCheck {
         if when.cgroups != nil { return controlGroups(of: node, fact) }
         if when.runtime != nil { return ("\(node.name) runs \(node.containerRuntime)", nil) }
         if when.kernel != nil, let kernel = node.kernel { return ("\(node.name) runs Linux \(kernel)", nil) }
-        if let member = cluster.memberVersions[node.name], when.member != nil {
+        if let member = memberVersion(on: node.name), when.member != nil {
             return ("\(node.name) runs etcd \(member)", nil)
         }
         if when.servers != nil { return ("\(node.name) is one of \(servers.count) API servers", nil) }

@@ -32,6 +32,8 @@ package struct ReleaseFact: Hashable, Sendable, Decodable {
     package var effect: String?
     /// Nil for the usual one of its kind.
     package var remedy: String?
+    /// Replaces `remedy` in clusters of kubeadm.
+    var withKubeadm: CommandRemedy?
     /// What takes its place.
     package var successor: String?
     /// Nil where the name says all.
@@ -42,6 +44,11 @@ package struct ReleaseFact: Hashable, Sendable, Decodable {
     package var source: String
     /// Nil where the code of both versions shows it.
     package var certainty: String?
+
+    struct CommandRemedy: Hashable, Sendable, Decodable {
+        var remedy: String
+        var command: String
+    }
 
     /// What has to be so for the fact to matter. All that is stated has to hold.
     package struct Condition: Hashable, Sendable, Decodable {
@@ -127,6 +134,9 @@ extension ReleaseFact {
 
     /// Whether it is about nodes, and not about objects or those who write them.
     package var isOfNodes: Bool { kind != .api && kind != .volume && when?.objects == nil && when?.pods == nil }
+
+    /// Whether it is about the etcd cluster as a whole: one old member puts all members at risk.
+    package var isOfAllMembers: Bool { when?.member != nil }
 
     /// What a waiver may call it: its name, without spaces.
     package var subject: String { name.split(separator: " ").joined(separator: "-") }

@@ -45,6 +45,14 @@ package struct ReleaseTable: Sendable {
     /// The fact that takes away a version of the API; nil for one that every release serves.
     package func removal(of api: APIVersion) -> ReleaseFact? { apis[api] }
 
+    /// The minor of etcd that this minor of Kubernetes brings, by its row `etcd VERSION`. The patch is given as 0, because earlier
+    /// patches of Kubernetes bring older ones than the row names.
+    func etcdMinor(broughtBy minor: Int) -> Version? {
+        let rows = facts.lazy.filter { $0.minor == minor && $0.kind == .etcd && $0.name.hasPrefix("etcd ") }
+        let version = rows.compactMap { Version($0.name.dropFirst("etcd ".count)) }.first
+        return version.map { Version(major: $0.major, minor: $0.minor, patch: 0) }
+    }
+
     /// Whether some release does not mount such volumes by itself.
     package func removes(volume kind: String) -> Bool { volumes[kind] != nil }
 

@@ -248,7 +248,9 @@ private enum ReleaseNotes {
                 .each(zip(controlPlane, releases)) { $0.program("etcd", $1.1, on: $1.0) }
             Case("etcd 3.6 waits until no member is older than 3.5.26: \(releases) from \(present)")
                 .given(stores).upgrade(to: wanted)
-                .holds { $0.obstacles.filter { $0.rule == .versionNote }.compactMap(\.node) == blocked }
+                .takes(count: blocked.isEmpty ? 3 : 0)
+                .finds(times: blocked.isEmpty ? 0 : 1) { $0.rule == .versionNote && $0.severity == .obstacle }
+                .saying("\(blocked.joined(separator: ", ")) run… etcd…")
                 .given(stores).upgrade(to: wanted).waiving(.versionNote, blocked).waves(count: 3)
         }
         let manifest: JSONValue = #"{"apiVersion":"policy/v1beta1","kind":"PodDisruptionBudget","metadata":{}}"#

@@ -55,8 +55,14 @@ package struct AfterTrial {
 
     private var option: String { kind == .confirm ? "--finish-upgrade" : "--rollback" }
 
+    /// - Parameter waivers: those of the settings, which count beside the trial's own.
     /// - Throws: ``CommandFailure`` where the last run was no trial, or the way back is no longer open.
-    package func plan(on backend: any Backend, _ settings: SiteSettings, state: String?) async throws -> PlanSource {
+    package func plan(
+        on backend: any Backend,
+        _ settings: SiteSettings,
+        waivers: [Waiver],
+        state: String?
+    ) async throws -> PlanSource {
         let name = await ClusterName(of: backend, settings)
         let file = try StateFolder.file(state: state, cluster: name)
         try StateFolder.require(file)
@@ -67,7 +73,9 @@ package struct AfterTrial {
             throw CommandFailure("\(option): the trial \(story.record.id) is not over yet: see `evenkeel status`")
         }
         let cluster = try await backend.snapshot()
-        let plan = try plan(after: trial, story.plan, on: cluster)
+        var old = story.plan
+        old.policy.waivers += waivers.filter { !story.plan.policy.waivers.contains($0) }
+        let plan = try plan(after: trial, old, on: cluster)
         return try PlanSource(text: plan.text(), named: "the plan for \(option)")
     }
 
@@ -117,7 +125,8 @@ package struct AfterTrial {
         // A control plane with two versions for good is worse than a wait.
         let servers = cluster.controlPlane.servers.keys
         if let node = servers.sorted().first(where: { !plan.nodes.contains($0) }) {
-            let obstacle = plan.obstacles.first { $0.node == node } ?? plan.obstacles.first
+            let causes = plan.obstacles.filter { $0.rule != .controlPlaneFirst }
+            let obstacle = causes.first { $0.node == node } ?? causes.first
             let why = obstacle.map { "\($0.message): \($0.fix)" } ?? "it is not part of the plan"
             throw CommandFailure("\(option): \(node) cannot leave now: \(why)", code: .nothingPlanned)
         }

@@ -1,7 +1,9 @@
 import ArgumentParser
+import Campaigns
 import ClusterModel
 import Doctor
 import NodeAccess
+import Planning
 import Playbooks
 import Ports
 import Reporting
@@ -35,6 +37,7 @@ struct DoctorCommand: AsyncParsableCommand {
     func run() async throws {
         try await Failures.reporting {
             let settings = try site.settings()
+            let waivers = try Policy(settings.policy, file: site.file).waivers
             var (cluster, system, report) = try await site.withBackend(settings) { backend in
                 var cluster = try await backend.snapshot()
                 var report = try await backend.health?.healthReport() ?? HealthReport(of: cluster)
@@ -47,7 +50,7 @@ struct DoctorCommand: AsyncParsableCommand {
             }
             let machines = ssh ? try await machines(of: cluster, settings) : nil
             if let machines { cluster.evidence.merge(machines.evidence.evidence) }
-            var diagnosis = Diagnosis(of: cluster, in: system, report, at: SystemTime().now)
+            var diagnosis = Diagnosis(of: cluster, in: system, report, waivers: waivers, at: SystemTime().now)
             if let machines { diagnosis.look(at: machines, SystemTime().now) }
             switch output {
             case .json: Console.result(try Console.json(diagnosis))

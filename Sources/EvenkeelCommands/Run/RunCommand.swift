@@ -3,6 +3,7 @@ import Campaigns
 import ClusterModel
 import Execution
 import Planning
+import Playbooks
 import Records
 import Terminal
 
@@ -68,6 +69,7 @@ struct RunCommand: LaunchingCommand {
             try await AfterTrial(kind: finishUpgrade ? .confirm : .back).plan(
                 on: backend,
                 settings,
+                waivers: try Policy(settings.policy, file: site.file).waivers,
                 state: options.state
             )
         }

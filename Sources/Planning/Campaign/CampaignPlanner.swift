@@ -160,7 +160,13 @@ private struct HopProgress {
     private var idleWaivers: Set<Finding>?
     var bounds = Bounds(waves: 0, rounds: 0, evictions: 0)
     /// The first hop that did not get all of its control plane through; what comes after it only looks for obstacles.
-    private var halt: (hop: VersionPath.Hop, node: String)?
+    private var halt: Halt?
+
+    private struct Halt {
+        var version: Version
+        /// The control-plane nodes that did not get there.
+        var nodes: [String]
+    }
 
     init(_ cluster: Cluster, _ policy: Policy) {
         state = CampaignState(cluster, campaign: Campaign(purpose: .service))
@@ -182,7 +188,8 @@ private struct HopProgress {
             add(bound.bounds)
             countCanaries(in: part)
             let planned = Set(part.nodes)
-            halt = (hop.controlPlane.first { !planned.contains($0) }).map { (hop, $0) }
+            let left = hop.controlPlane.filter { !planned.contains($0) }
+            halt = left.isEmpty ? nil : Halt(version: hop.version, nodes: left)
         }
         guard halt != nil else { return }
         // As if the hop had gone well, so that the later ones tell of their own obstacles only.
@@ -228,17 +235,20 @@ private struct HopProgress {
         bounds.evictions += more.evictions
     }
 
-    private mutating func holdBack(_ hop: VersionPath.Hop, for halt: (hop: VersionPath.Hop, node: String)) {
+    private mutating func holdBack(_ hop: VersionPath.Hop, for halt: Halt) {
+        guard let first = halt.nodes.first else { return }
         add(
-            hop.nodes.filter { $0 != halt.node }.map { name in
-                Finding(
+            hop.nodes.filter { $0 != first }.map { name in
+                var finding = Finding(
                     rule: .controlPlaneFirst,
                     severity: .obstacle,
                     node: name,
-                    message: "\(name) cannot go to \(hop.version): control-plane node \(halt.node) "
-                        + "cannot be upgraded to \(halt.hop.version) yet",
-                    fix: "remove the obstacles of \(halt.node) first"
+                    message: "\(name) cannot go to \(hop.version): control-plane node \(first) "
+                        + "cannot be upgraded to \(halt.version) yet",
+                    fix: "remove the obstacles of \(first) first"
                 )
+                finding.waitsFor = halt.nodes
+                return finding
             }
         )
     }

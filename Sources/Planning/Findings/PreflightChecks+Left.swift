@@ -9,7 +9,7 @@ extension PreflightChecks {
         var start = start
         var end = end
         for node in draft.left.sorted() { explain(node, in: &end) }
-        if draft.workersWait, let first = draft.left.min() { holdBack(waiting, for: first) }
+        if draft.workersWait { holdBack(waiting, for: draft.left.sorted()) }
         let told = Set(draft.waves.flatMap(\.nodes) + draft.left)
         for node in chosen where !told.contains(node) { lookBehind(node, &start, &end) }
         let rules = obstacleRules

@@ -125,18 +125,31 @@ extension PreflightChecks {
     /// In an upgrade, others wait until all nodes that serve the API can go.
     mutating func holdWorkersBack() {
         guard campaign.targetVersion != nil else { return }
-        guard let first = chosen.first(where: { indexed.servesAPI($0) && blocked.contains($0) }) else { return }
-        holdBack(chosen.filter { !indexed.servesAPI($0) }, for: first)
+        guard chosen.contains(where: { indexed.servesAPI($0) && blocked.contains($0) }) else { return }
+        let obstacles = findings.filter { $0.severity == .obstacle }
+        let waiting = Set(obstacles.compactMap(\.node))
+            .subtracting(obstacles.filter { $0.rule != .controlPlaneFirst }.compactMap(\.node))
+        let causes = chosen.filter { indexed.isControlPlane($0) && blocked.contains($0) && !waiting.contains(name($0)) }
+        let servers = causes.filter(indexed.servesAPI)
+        // Servers may wait for a node that only has etcd.
+        let awaited = servers.isEmpty ? causes : servers
+        holdBack(chosen.filter { !indexed.servesAPI($0) && !awaited.contains($0) }, for: awaited)
     }
 
-    mutating func holdBack(_ workers: [Int], for controlPlane: Int) {
-        for worker in workers {
-            block(
-                worker,
-                .controlPlaneFirst,
-                message: "\(name(worker)) waits: control-plane node \(name(controlPlane)) cannot be upgraded yet",
-                fix: "remove the obstacles of \(name(controlPlane)) first"
+    /// - Parameter controlPlane: the nodes that they wait for. The message names the first one.
+    mutating func holdBack(_ nodes: [Int], for controlPlane: [Int]) {
+        guard let first = controlPlane.first else { return }
+        for node in nodes {
+            var finding = Finding(
+                rule: .controlPlaneFirst,
+                severity: .obstacle,
+                node: name(node),
+                message: "\(name(node)) waits: control-plane node \(name(first)) cannot be upgraded yet",
+                fix: "remove the obstacles of \(name(first)) first"
             )
+            finding.waitsFor = controlPlane.map(name)
+            note(finding)
+            exclude(node)
         }
     }
 }

@@ -100,6 +100,8 @@ struct FindingEntry: Hashable, Codable {
     var outage: String?
     /// A row of the table of releases.
     var fact: FactReference?
+    /// The control-plane nodes that its node waits for.
+    var waitsFor: [String]?
     var message: String
     var fix: String
 
@@ -114,6 +116,7 @@ struct FindingEntry: Hashable, Codable {
         workload = finding.workload.map { "\($0)" }
         outage = finding.outage.map { "\($0)" }
         fact = finding.fact
+        waitsFor = finding.waitsFor.isEmpty ? nil : finding.waitsFor
         message = finding.message
         fix = finding.fix
     }
@@ -142,6 +145,7 @@ struct FindingEntry: Hashable, Codable {
             message: Message(stored: message, naming: names),
             fix: Message(stored: fix, naming: names)
         )
+        finding.waitsFor = waitsFor ?? []
         if let pod { finding.pod = try podID(pod, at: "\(place).pod") }
         if let budget { finding.budget = try podID(budget, at: "\(place).budget") }
         return finding

@@ -6,7 +6,7 @@ extension Message {
     ///
     /// - Parameter names: those that the sentence may have, each as a word of its own.
     init(stored text: String, naming names: [String]) {
-        let starts = [": kubectl ", ": evenkeel "].compactMap { text.firstRange(of: $0)?.lowerBound }
+        let starts = [": kubectl ", ": evenkeel ", ": sudo "].compactMap { text.firstRange(of: $0)?.lowerBound }
         guard let start = starts.min() else {
             self.init(text, naming: names)
             return

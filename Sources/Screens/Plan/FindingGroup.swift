@@ -118,7 +118,9 @@ struct FindingGroup {
 extension Finding {
     /// What people would call it by: what they would waive, scale, or look at.
     var name: String {
-        subject ?? workload.map { "\($0.namespace)/\($0.name)" } ?? budget.map { "\($0)" } ?? pod.map { "\($0)" }
+        // A waiver may name a fact of a release, but the finding is about its node.
+        if fact != nil, let node { return node }
+        return subject ?? workload.map { "\($0.namespace)/\($0.name)" } ?? budget.map { "\($0)" } ?? pod.map { "\($0)" }
             ?? node
             ?? message
     }

@@ -12,24 +12,28 @@ struct FixText {
         command = fix.command.flatMap { text.hasSuffix($0) ? $0 : nil }
     }
 
-    /// All of it in one line behind the first beginning that leaves room for it, or the command alone, which is never cut.
-    func line(_ starts: [String], width: Int) -> String {
-        let fitting = starts.map { $0 + whole }.first { TerminalText.width($0) <= width }
-        return fitting ?? command.map { "Fix: \($0)" } ?? TerminalText.cut((starts.last ?? "") + whole, to: width)
+    /// One line behind the first beginning that leaves room for it. A longer fix is wrapped, and never cut.
+    ///
+    /// - Parameter mayOmitWords: the command is safe to type without the words before it.
+    func summary(_ starts: [String], _ style: ScreenStyle, mayOmitWords: Bool) -> [String] {
+        if let line = starts.map({ $0 + whole }).first(where: { TerminalText.width($0) <= style.width }) {
+            return [line]
+        }
+        if let command, mayOmitWords { return ["Fix: \(command)"] }
+        return lines(style, first: "Fix: ", rest: "     ")
     }
 
     func lines(_ style: ScreenStyle, indent: String) -> [String] {
+        lines(style, first: "\(indent)\(style.say("fix")): ", rest: "\(indent)     ")
+    }
+
+    private func lines(_ style: ScreenStyle, first: String, rest: String) -> [String] {
         let words = String(whole.dropLast(command.map { $0.count + 1 } ?? 0))
-        let text = TextWrap.lines(
-            words,
-            width: style.textWidth,
-            first: "\(indent)\(style.say("fix")): ",
-            rest: "\(indent)     "
-        )
+        let text = TextWrap.lines(words, width: style.textWidth, first: first, rest: rest)
         guard let command else { return text }
         if text.count == 1, TerminalText.width("\(text[0]) \(command)") <= style.textWidth {
             return ["\(text[0]) \(command)"]
         }
-        return text + ["\(indent)     \(command)"]
+        return text + [rest + command]
     }
 }

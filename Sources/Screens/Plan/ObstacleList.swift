@@ -6,6 +6,8 @@ import Reporting
 struct ObstacleList {
     private let causes: [Cause]
     private let terms: Terms
+    /// The control-plane nodes that other nodes wait for.
+    private let awaited: Set<String>
 
     /// More causes than these are folded.
     private static let most = 12
@@ -25,42 +27,60 @@ struct ObstacleList {
                 subject: Self.subject(of: finding)
             )
         }
-        var reasons: [String: Set<Int>] = [:]
-        for (place, cause) in groups.enumerated() {
-            for node in cause.nodes { reasons[node, default: []].insert(place) }
-        }
+        awaited = Set(findings.flatMap(\.waitsFor))
+        let reasons = Self.reasons(in: groups)
         let all = groups.enumerated().map { place, cause in
-            Cause(group: cause, freed: cause.nodes.filter { reasons[$0] == [place] }.sorted(), place: place)
+            let blocked = reasons.filter { $0.value.contains(place) }
+            let freed = blocked.filter { $0.value.count == 1 }.keys.sorted()
+            return Cause(group: cause, blocked: cause.nodes.union(blocked.keys), freed: freed, place: place)
         }
         causes = all.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }
+    }
+
+    /// By node: the places of the causes that keep it in service. A node that waits has the causes of the nodes that it waits for.
+    private static func reasons(in groups: [FindingGroup]) -> [String: Set<Int>] {
+        var own: [String: Set<Int>] = [:]
+        for (place, group) in groups.enumerated() {
+            for finding in group.findings where finding.waitsFor.isEmpty {
+                if let node = finding.node { own[node, default: []].insert(place) }
+            }
+        }
+        var all = own
+        for finding in groups.flatMap(\.findings) {
+            guard let node = finding.node else { continue }
+            for other in finding.waitsFor { all[node, default: []].formUnion(own[other] ?? []) }
+        }
+        return all
     }
 
     /// What keeps nodes in service, and the nodes that nothing else keeps there: they are free once it is mended.
     private struct Cause {
         var group: FindingGroup
+        /// Its own nodes, and those that wait for them.
+        var blocked: Set<String>
         var freed: [String]
         var place: Int
 
         /// What frees most nodes comes first. Nodes that only wait for others need no work of their own.
         var rank: [Int] {
-            [group.first.rule == .controlPlaneFirst ? 1 : 0, -freed.count, -group.nodes.count, place]
+            [group.first.rule == .controlPlaneFirst ? 1 : 0, -freed.count, -blocked.count, place]
         }
     }
 
-    /// The one fix that gains most, in two lines; nothing where nothing is to be mended.
+    /// The one fix that gains most, and the nodes that it frees; nothing where nothing is to be mended.
     func best(_ style: ScreenStyle) -> [String] {
         guard let cause = causes.first else { return [] }
         let group = cause.group
         let subject = group.subjects.count == 1 ? group.subjects[0] : "\(group.headline(in: terms))"
         let id = group.first.rule.rawValue
         let starts = ["Fix \(subject) [\(id)]: ", "Fix \(subject): ", "Fix [\(id)]: ", "Fix: "]
-        let fix = FixText(group.fix, style).line(starts, width: style.width)
-        if group.nodes.isEmpty { return [fix] }
-        let nodes = cause.freed.isEmpty ? group.nodes.sorted() : cause.freed
+        let fix = FixText(group.fix, style).summary(starts, style, mayOmitWords: group.first.fact == nil)
+        if group.nodes.isEmpty { return fix }
+        let nodes = cause.freed.isEmpty ? cause.blocked.sorted() : cause.freed
         let start =
             cause.freed.isEmpty
             ? "It blocks, beside other causes: " : "That frees \(nodes.count.counted("node")): "
-        return [fix] + TextWrap.list(nodes, width: style.width, indent: start, most: 1)
+        return fix + TextWrap.list(nodes, width: style.width, indent: start, most: 1)
     }
 
     /// How many nodes a budget blocks is worth knowing of each. What is wrong with nodes themselves is one cause where it is
@@ -81,13 +101,13 @@ struct ObstacleList {
         let shown = style.isVerbose ? causes.count : Self.most
         var lines = [padded("FIX THIS, what frees most nodes first", to: width, columns)]
         for cause in causes.prefix(shown) {
-            let (cause, freed) = (cause.group, cause.freed.count)
+            let (cause, blocks, freed) = (cause.group, cause.blocked.count, cause.freed.count)
             let heads = TextWrap.lines(
                 "\(cause.headline(in: terms)) [\(cause.first.rule.rawValue)]",
                 width: width,
                 rest: "    "
             )
-            let numbers = columns.isEmpty ? "" : right(cause.nodes.count, 8) + right(freed, 13)
+            let numbers = columns.isEmpty ? "" : right(blocks, 8) + right(freed, 13)
             let head = TextStyle.bold.apply(to: heads[0], color: style.usesColor)
             lines.append(head + padded(heads[0], to: width, numbers).dropFirst(heads[0].count))
             lines += heads.dropFirst()
@@ -134,15 +154,21 @@ struct ObstacleList {
         return rest.isEmpty ? lines : lines + ["    others (--verbose says why):"] + list(rest, "        ")
     }
 
-    /// How to go on in spite of one of them.
+    /// How to go on in spite of one of them. The control plane gets all of its waivers at once, because one alone would lead to an
+    /// upgrade of a part of it.
     private func waiver(_ style: ScreenStyle) -> [String] {
-        guard let cause = causes.map(\.group).first(where: { $0.first.rule.isWaivable && $0.first.subject != nil }),
-            let subject = cause.first.subject
-        else { return [] }
-        return [
-            "To accept one of these instead, plan again with a waiver:",
-            "    --waive \"\(cause.first.rule.rawValue) \(subject) until YYYY-MM-DD: REASON\"",
-        ]
+        let waivable = causes.flatMap(\.group.findings).filter { $0.rule.isWaivable && $0.subject != nil }
+        guard let first = waivable.first else { return [] }
+        let ofControlPlane = waivable.filter { $0.node.map(awaited.contains) ?? false }
+        var seen: Set<String> = []
+        let options = (ofControlPlane.isEmpty ? [first] : ofControlPlane)
+            .map { "    --waive \"\($0.rule.rawValue) \($0.subject ?? "") until YYYY-MM-DD: REASON\"" }
+            .filter { seen.insert($0).inserted }
+        let words =
+            options.count == 1
+            ? "To accept one of these instead, plan again with a waiver:"
+            : "To accept what blocks the control plane instead, plan again with all of these waivers:"
+        return [words] + options
     }
 
     private func padded(_ text: String, to width: Int, _ rest: String) -> String {
