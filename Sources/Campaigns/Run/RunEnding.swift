@@ -1,7 +1,9 @@
 import ClusterModel
 import Execution
+import Foundation
 import History
 import Planning
+import Playbooks
 import Ports
 import Records
 import Reporting
@@ -39,6 +41,7 @@ struct RunEnding {
                 left: await stillCordoned(await run.leftNodes),
                 commands: launch.commands
             )
+            warnOfNextWindow()
             return try result.show(as: launch.output)
         }
         try await show()
@@ -55,6 +58,18 @@ struct RunEnding {
             "\(subject)halted safely: \(reason); \(launch.farewell(to: await run.cordonedNodes))",
             code: isGate ? .gate : conclusion.isInterrupted ? .interrupted : .halted
         )
+    }
+
+    /// A halted run keeps `maintain` from starting another one. After the abort nothing does, also if the patch is bad.
+    private func warnOfNextWindow() {
+        guard let playbook = choice.plan.playbook.map({ URL(filePath: $0.file).lastPathComponent }) else { return }
+        for entry in launch.settings.maintenance
+        where !entry.isPaused && URL(filePath: entry.playbook).lastPathComponent == playbook {
+            Console.note(
+                "evenkeel: `maintain` will try \(entry.name) again in its next window, with the same playbook; "
+                    + "to prevent that, set `paused: true` in its entry under `maintenance`"
+            )
+        }
     }
 
     /// Somebody may have given nodes back by hand. What was wrong with those is told all the same.
