@@ -68,9 +68,12 @@ extension Processes {
                 await site.setServerVersion(Self.new)
                 try await site.run("run --back", exits: nil).says("no longer behaves as v1.35.4")
                 try await endTrial(site)
+                let waiver = "{rule: version-note, subject: worker-1, until: 2099-01-01, reason: after the trial}"
+                try site.scratch.replace("policy: {", with: "policy: {waivers: [\(waiver)], ", in: "evenkeel.yaml")
                 try await site.follow("run --finish-upgrade --verbose") { line in
                     if line.contains("count") { await site.setKubelet("\(Self.new)") }
                 }
+                #expect(try await site.status().at("waivers").strings.contains { $0.hasSuffix("after the trial") })
                 #expect(site.scratch.lines("steps").contains("confirm v1.36.2"))
                 try await site.run("status", exits: nil).omits("--rollback")
             }

@@ -1,0 +1,44 @@
+import ClusterModel
+import Testing
+
+@testable import Planning
+
+/// What happens if the verifier refuses the best draft. A stricter proof stands in for a fault of the search.
+struct ProofFallbackTests {
+    /// The PDB keeps the nodes apart in the first drafts. A later step of the search merges their waves.
+    private let cluster = Cluster.with(nodes: 4) {
+        $0.addWorkload("web", on: ["w-1", "w-2"])
+        $0.addBudget("web", app: "web", .maxUnavailable(.count(1)))
+    }
+    private let policy = Policy(maxOut: .count(2))
+    private let campaign = Campaign(purpose: .service, nodeNames: ["w-1", "w-2"])
+    private static let claim = BrokenClaim.wave(.noCanary, wave: 1)
+
+    private func outcome(refusing isRefused: @escaping @Sendable (Wave) -> Bool) -> ProofOutcome {
+        let planner = CampaignPlanner(
+            cluster: cluster,
+            policy: policy,
+            campaign: campaign,
+            createdAt: Instant(milliseconds: 0)
+        )
+        let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign)
+        return planner.prove(planner.plan(), by: verifier) { verifier, plan in
+            verifier.brokenClaims(of: plan) + (plan.waves.contains(where: isRefused) ? [Self.claim] : [])
+        }
+    }
+
+    @Test func `the last draft that passes is given in place of a better one that fails`() {
+        guard case .replaced(let plan, let claim) = outcome(refusing: { $0.nodes.count > 1 }) else {
+            Issue.record("no earlier draft was given")
+            return
+        }
+        #expect(claim == Self.claim)
+        #expect(plan.waves.map(\.nodes.count) == [1, 1] && plan.obstacles.isEmpty)
+        #expect(plan.brokenClaims(on: cluster).isEmpty)
+    }
+
+    @Test func `a plan that passes stays, and there is none if no draft passes`() {
+        if case .proven = outcome(refusing: { _ in false }) {} else { Issue.record("a sound plan was not kept") }
+        if case .refused = outcome(refusing: { _ in true }) {} else { Issue.record("an unproven plan was given") }
+    }
+}
