@@ -175,7 +175,9 @@ extension Rollout {
         guard look.isShut else { return [] }
         if isDead { return [.evacuate(node: node)] }
         let pods = look.view.pods(on: node)
-        let present = Set(pods.map(\.uid))
+        // A Job's finalizer can keep an evicted pod for minutes after its containers have ended. Only a volume is
+        // a reason to wait. See https://github.com/kubernetes/kubernetes/issues/139428
+        let present = Set(pods.filter { !($0.isBatch && $0.isFinished && $0.claims.isEmpty) }.map(\.uid))
         let gone = progress.leaving.filter { !present.contains($0.key) }.sorted { $0.value < $1.value }
         if !gone.isEmpty { return gone.map { .record(.podGone(node: node, pod: $0.value, uid: $0.key)) } }
         let evictable = pods.filter { $0.isEvictable && !staysWithNode($0) }

@@ -66,6 +66,21 @@ struct NodeDrainTests {
         #expect(machine.look(after: .seconds(1)) == [.record(.failed(.draining, reason))])
     }
 
+    @Test(arguments: [("Job", [], true), ("Job", ["data"], false), ("StatefulSet", [], false)])
+    func `an evicted pod that has ended and stays counts as gone only if it is a Job's, and has no volume`(
+        kind: String,
+        claims: [String],
+        isGone: Bool
+    ) {
+        let pod = Pod.named("p", on: "a", of: .shop(kind, "web-1")) { $0.claims = claims }
+        var machine = Machine(pods: [pod]).begun([.cordoned(node: "a"), .evicted("p")])
+        machine.pods[0].terminating = true
+        #expect(machine.look().isEmpty)
+        (machine.pods[0].phase, machine.pods[0].ready) = (.failed, false)
+        #expect(machine.look() == (isGone ? [.record(.gone("p"))] : []))
+        if isGone { #expect(machine.record(.gone("p")) == [.record(.drained(node: "a"))]) }
+    }
+
     @Test func `a node that cannot be emptied is given back, and the others are served`() {
         var machine = Machine([["a"], ["b"]], pods: .web(on: "b", "c")).begun([.cordoned(node: "a")])
         #expect(machine.record(.failed(.draining, "shop/db-0 is still there")) == [.uncordon(node: "a")])
