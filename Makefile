@@ -6,7 +6,7 @@ PACKAGES := libssh2-1-dev libcurl4-openssl-dev libsqlite3-dev zlib1g-dev pkg-con
 # What tests run for real on top.
 TEST_PACKAGES := socat:socat etcd-server curl:curl dnf:dnf rpm:rpmbuild createrepo-c:createrepo_c
 # What the real control plane needs on top.
-LAB_PACKAGES := etcd-server openssl curl git iptables iproute2 util-linux dpkg-dev debian-archive-keyring haproxy socat
+LAB_PACKAGES := etcd-server openssl curl git iptables iproute2 util-linux haproxy socat
 # The programs that reports are for, and the fonts that the recorded pictures of a page were made with.
 READERS := chromium prometheus fonts-dejavu-core fonts-nanum tmux
 # Tests with real servers and whole processes, which live in real time.
@@ -60,21 +60,22 @@ mutations: setup ## Put faults into a copy of the sources, and name those that n
 	@Tests/Lab/debian-packages.sh $(TEST_PACKAGES) python3:python3
 	Tests/Lab/mutations.py $(FAULTS)
 
-conformance: setup ## Run many random cases, and the real components: a Kubernetes control plane, Docker engines, a browser, a Prometheus
+# The versions of the control plane: `oldest`, `newest`, or others that conda-forge has, such as 1.31.2.
+KUBERNETES ?= oldest newest
+conformance: setup ## Run many random cases, and the real components: Kubernetes control planes, Docker engines, a browser, a Prometheus
 	@Tests/Lab/debian-packages.sh $(LAB_PACKAGES) $(READERS)
 	@python3 -c 'import moto.server' 2>/dev/null || python3 -m pip install --quiet 'moto[server,ecs,ec2]'
-	Tests/Lab/kubernetes-build.sh
 	swift build --build-tests
+	for version in $(KUBERNETES); do \
+	  lab="Tests/Lab/control-plane.sh run --kubernetes $$version"; \
+	  timeout 600 $$lab --nodes 8 -- swift test --skip-build --filter ContractTests --skip "LedgerTests|VirtualCampaignTests" && \
+	  timeout 1800 $$lab --nodes 8 --workloads Tests/Lab/workloads.json -- swift test --skip-build --filter ConformanceTests && \
+	  timeout 300 $$lab --nodes 4 --members 3 -- swift test --skip-build --filter Conformance/QuorumTests && \
+	  { [ "$$(id -u)" != 0 ] || \
+	    timeout 400 $$lab --nodes 4 -- $(CURDIR)/Tests/Lab/closed-site.sh $(CURDIR)/.build/debug/evenkeel; } || exit; \
+	done
 	EVENKEEL_THOROUGH=1 timeout 2400 Tests/Lab/side-by-side.sh 1 $(THOROUGH)
 	EVENKEEL_PROGRAMS=1 timeout 600 swift test --skip-build --no-parallel --filter "BrowserTests|PromtoolTests|ScrapeTests|MotoTests|TerminalTests"
-	timeout 600 Tests/Lab/control-plane.sh run --nodes 8 -- swift test --skip-build --filter ContractTests \
-	  --skip "LedgerTests|VirtualCampaignTests"
-	timeout 1800 Tests/Lab/control-plane.sh run --nodes 8 --workloads Tests/Lab/workloads.json -- \
-	  swift test --skip-build --filter ConformanceTests
-	timeout 300 Tests/Lab/control-plane.sh run --nodes 4 --members 3 -- \
-	  swift test --skip-build --filter Conformance/QuorumTests
-	[ "$$(id -u)" != 0 ] || timeout 400 Tests/Lab/control-plane.sh run --nodes 4 -- \
-	  $(CURDIR)/Tests/Lab/closed-site.sh $(CURDIR)/.build/debug/evenkeel
 	@# Engines need root.
 	[ "$$(id -u)" != 0 ] || Tests/Lab/swarm.sh run -- swift test --skip-build --filter RealSwarmTests
 	[ "$$(id -u)" != 0 ] || Tests/Lab/swarm.sh run --workers 3 -- \
@@ -88,7 +89,6 @@ conformance: setup ## Run many random cases, and the real components: a Kubernet
 
 smoke: setup ## Run the demo, a campaign on a real Kubernetes control plane, and one on real Docker hosts
 	@Tests/Lab/debian-packages.sh $(LAB_PACKAGES)
-	Tests/Lab/kubernetes-build.sh
 	swift build --build-tests
 	@# They wait most of the time. Engines need root.
 	@trap 'kill $$(jobs -p) 2>/dev/null' EXIT; \
@@ -105,7 +105,6 @@ EVENKEEL_CAMPAIGNS ?= 30
 EVENKEEL_SEED ?= 100
 soak: setup ## Long runs by hand: EVENKEEL_SOAK=20 runs that are killed, EVENKEEL_CAMPAIGNS=30 real campaigns, kubectl beside
 	@Tests/Lab/debian-packages.sh $(LAB_PACKAGES) kubernetes-client:kubectl
-	Tests/Lab/kubernetes-build.sh
 	swift build --build-tests
 	EVENKEEL_SOAK=$(EVENKEEL_SOAK) swift test --skip-build --no-parallel --filter "EvenkeelCommandsTests.*DrainComparisonTests"
 	EVENKEEL_SOAK=$(EVENKEEL_SOAK) EVENKEEL_CAMPAIGNS=$(EVENKEEL_CAMPAIGNS) EVENKEEL_SEED=$(EVENKEEL_SEED) \

@@ -41,7 +41,7 @@ struct AuditLog: Sendable {
     private func deletions(but user: User) throws -> [String] {
         try requests { line in
             line.contains("\"verb\":\"delete\"") && !line.contains("\"username\":\"\(user.rawValue)\"")
-                && !line.contains("\"userAgent\":\"kubemark")
+                && !line.contains("\"userAgent\":\"simulated-kubelet")
         }
         .filter { $0.resource == "pods" && $0.code == 200 }.map(\.object)
     }

@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// What cannot work is said in one line, and leaves the cluster as it was.
-    struct BadInputTests {
+    @Suite(.wholeLab) struct BadInputTests {
         enum Kubeconfig: String, CaseIterable, Sendable {
             case missing
             case withoutCurrentContext

@@ -9,6 +9,8 @@ struct PodFact: Hashable, Sendable {
     let ready: Bool
     /// It has a `deletionTimestamp`.
     let terminating: Bool
+    /// Its phase is `Succeeded` or `Failed`.
+    private(set) var finished = false
 
     init(uid: String, name: String, workload: String, node: String? = nil, ready: Bool, terminating: Bool = false) {
         self.uid = uid
@@ -36,6 +38,7 @@ struct PodFact: Hashable, Sendable {
             ready: conditions.contains { $0.string("type") == "Ready" && $0.string("status") == "True" },
             terminating: metadata.has("deletionTimestamp")
         )
+        finished = ["Succeeded", "Failed"].contains(pod.object("status").string("phase"))
     }
 }
 

@@ -65,6 +65,7 @@ extension Conformance {
                     #expect(journal.contains { $0.hasSuffix(text) }, "seed \(seed), kill \(kill): \(line)")
                 }
                 acknowledged = journal
+                try await campaign.lab.expireInterruptedEvictions()
             }
             let last = try await campaign.resume(state: "state")
             try #require(last.status == 0 && !last.wasKilled, "seed \(seed): \(last.errors)")
@@ -98,6 +99,21 @@ extension Conformance {
                 #expect(late.status == 1 && late.errors.contains("was taken over by"), "\(late.errors)")
                 try await campaign.expectDoneOnce()
             }
+        }
+    }
+}
+
+extension Lab {
+    /// A kill amid an eviction can leave a pod in its budget's `disruptedPods` although it was never deleted. The
+    /// budget then allows less for two minutes, and a run rightly waits. Several such kills would use up the test's
+    /// time limit, so this makes the entries old, and the controller drops them.
+    fileprivate func expireInterruptedEvictions() async throws {
+        for budget in try await request("GET", budgets()).objects("items") {
+            let pods = budget.object("status").strings("disruptedPods").mapValues { _ in "2000-01-01T00:00:00Z" }
+            guard !pods.isEmpty else { continue }
+            let metadata = budget.object("metadata")
+            let path = "\(budgets(in: metadata.string("namespace")))/\(metadata.string("name") ?? "")/status"
+            try await patch(path, JSONObject(["status": ["disruptedPods": pods]]).text)
         }
     }
 }

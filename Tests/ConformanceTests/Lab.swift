@@ -14,6 +14,8 @@ struct Lab: Sendable {
     let addresses: [String: String]
     /// What this server calls the group and version of budgets and evictions: `policy/v1`, or `policy/v1beta1` before 1.21.
     let policy: String
+    /// The version of Kubernetes, as `1.34.3`.
+    let version: String
 
     private init?(path: String) {
         let folder = URL(fileURLWithPath: path, isDirectory: true)
@@ -23,7 +25,7 @@ struct Lab: Sendable {
         }
         guard let server = text("server"), let port = text("ssh_port").flatMap({ Int($0) }),
             let user = text("ssh_user"), let table = text("addresses.tsv"),
-            let policy = text("policy")
+            let policy = text("policy"), let version = text("version")
         else { return nil }
         let rows = table.split(separator: "\n").map { $0.split(separator: "\t").map(String.init) }
         self.folder = folder
@@ -31,6 +33,7 @@ struct Lab: Sendable {
         self.sshPort = port
         self.sshUser = user
         self.policy = policy
+        self.version = version
         addresses = Dictionary(uniqueKeysWithValues: rows.filter { $0.count == 2 }.map { ($0[0], $0[1]) })
     }
 

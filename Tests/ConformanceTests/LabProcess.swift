@@ -7,19 +7,21 @@ struct LabProcess: Sendable {
     let arguments: [String]
 
     static func named(_ name: String) throws -> LabProcess {
-        let found = try all { $0.first == name || $0.first?.hasSuffix("/\(name)") == true }
+        let found = try all { runs(name, $0) }
         guard let process = found.first else { throw LabProcessError.missing(name) }
         return process
     }
 
-    static func kubelet(of node: String) throws -> LabProcess { try server("/kubemark", of: node) }
+    private static let kubeletScript = "simulated-kubelet.py"
+
+    static func kubelet(of node: String) throws -> LabProcess { try server(kubeletScript, of: node) }
 
     /// Its member of etcd.
     static func etcd(of node: String) throws -> LabProcess { try server("etcd", of: node) }
 
     private static func server(_ program: String, of node: String) throws -> LabProcess {
         let found = try all { words in
-            words.first?.hasSuffix(program) == true && zip(words, words.dropFirst()).contains { $0 == ("--name", node) }
+            runs(program, words) && zip(words, words.dropFirst()).contains { $0 == ("--name", node) }
         }
         guard let process = found.first else { throw LabProcessError.missing("\(program) of \(node)") }
         return process
@@ -27,12 +29,14 @@ struct LabProcess: Sendable {
 
     /// Lets all servers go on that a test may have left standing.
     static func continueAll() throws {
-        let names = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubemark"]
-        for process in try all({ words in
-            names.contains { words.first == $0 || words.first?.hasSuffix("/\($0)") == true }
-        }) {
-            process.signal(SIGCONT)
-        }
+        let names = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", kubeletScript]
+        for process in try all({ words in names.contains { runs($0, words) } }) { process.signal(SIGCONT) }
+    }
+
+    /// True if the command line runs this program. A Python script is the second word, after its interpreter.
+    private static func runs(_ program: String, _ words: [String]) -> Bool {
+        let word = words.dropFirst(program.hasSuffix(".py") ? 1 : 0).first
+        return word == program || word?.hasSuffix("/\(program)") == true
     }
 
     /// An sshd by its configuration, and everybody's connections to it.

@@ -72,7 +72,8 @@ struct PlannedWave {
     ) async throws {
         let nodes = nodes
         try await observer.wait("\(gone.sorted()) run elsewhere, but for \(away)") { seen in
-            let pods = seen.lastPods.values
+            // A Job's finalizer can keep a finished pod for minutes.
+            let pods = seen.lastPods.values.filter { !$0.finished }
             return !pods.contains { gone.contains($0.id) && $0.node.map(nodes.contains) == true }
                 && pods.count { $0.node == nil } <= away.values.reduce(0, +)
                 && seen.replicas.allSatisfy { workload, replicas in

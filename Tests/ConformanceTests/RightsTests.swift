@@ -4,11 +4,15 @@ import Testing
 extension Conformance {
     /// `docs/rbac.yaml` is enough for a campaign, and what is missing of it is named.
     @Suite(.wholeLab) struct RightsTests {
-        private static let group = "/apis/rbac.authorization.k8s.io/v1"
-        private static let places = [
-            "ClusterRole": "clusterroles", "ClusterRoleBinding": "clusterrolebindings",
-            "Role": "namespaces/kube-system/roles", "RoleBinding": "namespaces/kube-system/rolebindings",
-        ]
+        /// Where the API keeps objects of the kind of a YAML document, and the document's own name.
+        private static func place(of document: String) throws -> (collection: String, name: String) {
+            let kind = try #require(document.firstMatch(of: /(?m)^kind: (\w+)$/)).1
+            let metadata = try #require(document.firstMatch(of: /(?m)^metadata:\n((?: .*\n?)+)/)).1
+            let name = try #require(metadata.firstMatch(of: /(?m)^  name: (\S+)/)).1
+            let namespace = metadata.firstMatch(of: /(?m)^  namespace: (\S+)/).map { "/namespaces/\($0.1)" } ?? ""
+            let group = kind == "Namespace" ? "/api/v1" : "/apis/rbac.authorization.k8s.io/v1"
+            return ("\(group)\(namespace)/\(kind.lowercased())s", String(name))
+        }
 
         /// Gives the lab's powerless user the rights of the file, changed as `edit` says, and takes them away again.
         func withRights(
@@ -20,28 +24,21 @@ extension Conformance {
                 .appending(path: "../../docs/rbac.yaml")
             let text = edit(try String(contentsOf: file, encoding: .utf8))
                 .replacing("kind: User\n  name: evenkeel", with: "kind: User\n  name: lab-powerless")
-            let documents = text.components(separatedBy: "\n---\n")
-            try #require(documents.count == 4)
-            for document in documents {
-                let kind = try #require(
-                    Self.places.keys.first {
-                        document.contains("\nkind: \($0)\n") || document.hasPrefix("kind: \($0)\n")
-                    }
-                )
-                let curl = lab.curl(
-                    "POST",
-                    "\(Self.group)/\(Self.places[kind] ?? "")",
-                    body: document,
-                    type: "application/yaml"
-                )
-                let result = try await Command("curl", curl + ["--fail"]).run()
-                try #require(result.status == 0, "\(kind): \(result.errors)")
-            }
+            var created: [String] = []
             let outcome: Result<Void, any Error>
-            do { outcome = .success(try await body()) } catch { outcome = .failure(error) }
-            for place in Self.places.values {
-                try await lab.remove("\(Self.group)/\(place)/evenkeel")
+            do {
+                for document in text.components(separatedBy: "\n---\n") {
+                    let (collection, name) = try Self.place(of: document)
+                    let curl = lab.curl("POST", collection, body: document, type: "application/yaml")
+                    let result = try await Command("curl", curl + ["--fail"]).run()
+                    try #require(result.status == 0, "\(collection): \(result.errors)")
+                    created.append("\(collection)/\(name)")
+                }
+                outcome = .success(try await body())
+            } catch {
+                outcome = .failure(error)
             }
+            for object in created.reversed() { try await lab.remove(object) }
             try outcome.get()
         }
 
@@ -69,7 +66,8 @@ extension Conformance {
                     )
                     try #require(plan.status == 0, "\(plan.errors)")
                     #expect(!plan.output.contains("missing-kind"), "nothing is left out for lack of rights")
-                    let upgrade = ["plan", "upgrade", "--to", "1.21", "--kubeconfig", kubeconfig]
+                    let minor = try #require(Int(lab.version.split(separator: ".")[1]))
+                    let upgrade = ["plan", "upgrade", "--to", "1.\(minor + 1)", "--kubeconfig", kubeconfig]
                     #expect(try await evenkeel.run(upgrade).errors.isEmpty, "the APIs in use may be read")
                     let file = try scratch.write("plan.json", plan.output)
                     let run = try await evenkeel.run(
@@ -198,7 +196,7 @@ extension Lab {
             """
             {"metadata":{"name":"\(name)","labels":{"kubernetes.io/hostname":"\(name)"\(label)}},\
             "spec":{"taints":[{"key":"pretend","effect":"NoSchedule"}\(taint)]},\
-            "status":{"capacity":\(size),"allocatable":\(size),"nodeInfo":{"kubeletVersion":"v1.20.2"},\
+            "status":{"capacity":\(size),"allocatable":\(size),"nodeInfo":{"kubeletVersion":"v\(version)"},\
             "conditions":[{"type":"Ready","status":"True","reason":"KubeletReady"}]}}
             """
         )

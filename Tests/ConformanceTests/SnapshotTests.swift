@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// `evenkeel snapshot` of a cluster with a real API server.
-    struct SnapshotTests {
+    @Suite(.wholeLab) struct SnapshotTests {
         @Test func `an anonymous snapshot gives the waves of the live cluster`() async throws {
             let lab = try Lab.required()
             try await Scratch.with { scratch in

@@ -52,7 +52,36 @@ extension Lab {
                 """
             )
         }
+        try await restartEndlessJobs()
         try await until("the cluster is whole") { try await $0.missing() }
+    }
+
+    /// New versions of Kubernetes count an evicted pod as a failure of its Job, and wait twice as long after each
+    /// failure before they replace the pod. Only a new Job starts without that delay.
+    private func restartEndlessJobs() async throws {
+        for job in try await request("GET", "/apis/batch/v1/jobs?labelSelector=lab%3Dendless").objects("items") {
+            let (metadata, spec) = (job.object("metadata"), job.object("spec"))
+            let name = try #require(metadata.string("name"))
+            let namespace = try #require(metadata.string("namespace"))
+            let count = try #require(spec.integer("parallelism"))
+            func isRunning() async throws -> Bool {
+                let pods = try await request("GET", "/api/v1/namespaces/\(namespace)/pods?labelSelector=app%3D\(name)")
+                    .objects("items").compactMap(PodFact.init)
+                return pods.count == count && pods.allSatisfy { $0.ready && !$0.terminating }
+            }
+            if job.object("status").integer("failed") == nil, try await isRunning() { continue }
+            let jobs = "/apis/batch/v1/namespaces/\(namespace)/jobs"
+            _ = try await request("DELETE", "\(jobs)/\(name)?propagationPolicy=Background")
+            try await create(
+                jobs,
+                """
+                {"metadata":{"name":"\(name)","labels":{"lab":"endless"}},"spec":{"parallelism":\(count),\
+                "completions":\(count),"backoffLimit":\(try #require(spec.integer("backoffLimit"))),\
+                "template":{"metadata":{"labels":{"app":"\(name)"}},"spec":\(spec.object("template").object("spec").text)}}}
+                """
+            )
+            try await until("the Job \(name) runs") { _ in try await isRunning() ? [] : ["its pods"] }
+        }
     }
 
     /// Brings nodes back that a test has deleted; their kubelets do the rest.

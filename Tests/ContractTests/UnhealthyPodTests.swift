@@ -23,6 +23,12 @@ extension Contract {
             Case(policy: "AlwaysAllow", ready: 2, status: 201), Case(policy: "AlwaysAllow", ready: 1, status: 201),
         ]
 
+        /// The kubelets of a real control plane do not know the practice cluster's annotation. No server listens at port 1.
+        private static let containerWithFailingProbe: JSONValue = [
+            "name": "main", "image": "registry.example.com/app:1",
+            "readinessProbe": ["httpGet": ["host": "127.0.0.1", "port": 1]],
+        ]
+
         @Test(arguments: cases)
         func `a pod that is not ready leaves as the budget's policy says`(budget: Case) async throws {
             // Older servers drop the field without a word, and hold such pods by the plain count.
@@ -33,6 +39,7 @@ extension Contract {
                     var pod = Made.pod("p\(number)")
                     if number >= budget.ready {
                         pod["metadata", "annotations"] = [PracticeAnnotation.readySeconds: "never"]
+                        pod["spec", "containers"] = [Self.containerWithFailingProbe]
                     }
                     try await server.create(path, pod)
                 }

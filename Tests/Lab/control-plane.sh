@@ -1,15 +1,20 @@
 #!/usr/bin/env bash
-# Runs a command beside a real Kubernetes 1.20 cluster, and takes the cluster away when the command ends:
+# Runs a command beside a real Kubernetes control plane, and takes the cluster away when the command ends:
 #
-#   control-plane.sh run [--nodes 8] [--members 1] [--workloads FILE] -- COMMAND…
+#   control-plane.sh run [--kubernetes newest] [--nodes 8] [--members 1] [--workloads FILE] -- COMMAND…
 #
-# Each of the first nodes belongs to the control plane and has a member of etcd, as many as --members says.
-# Real: etcd, API server, controllers, scheduler, the kubelets' code, sshd. Pretended: the containers. Everything runs in
-# network, process and mount namespaces of its own: nothing listens outside, and nothing outlives the command.
+# --kubernetes is `oldest`, `newest`, or another version that conda-forge has, such as 1.31.2. Each of the first nodes belongs
+# to the control plane and has a member of etcd, as many as --members says.
+#
+# Real: API server, controller manager and scheduler (from conda-forge), etcd and sshd (from Debian).
+# Simulated: the kubelets and their containers (parts/simulated-kubelet.py). All nodes are this one machine.
+# Debian 12 has etcd 3.4.23. New API servers work with it, but read consistent lists from etcd instead of their watch cache.
+#
+# Everything runs in network, process and mount namespaces of its own: nothing listens outside, and nothing outlives the command.
 # COMMAND finds what it needs in the folder that EVENKEEL_LAB names: kubeconfig-*, pki/, id_ed25519, other_key, known_hosts,
-# addresses.tsv (node, address), ssh_port, ssh_user, server, policy (the version of budgets), jump_address, operator_pid, logs/.
-#
-#   EVENKEEL_KUBERNETES=FOLDER     with kube-apiserver, kube-controller-manager, kube-scheduler and kubemark of a newer version
+# addresses.tsv (node, address), ssh_port, ssh_user, server, version, policy (the API version of PodDisruptionBudgets),
+# jump_address, operator_pid, logs/.
+# shellcheck source-path=SCRIPTDIR
 set -Eeuo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -23,9 +28,13 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 PATH=$PATH:/usr/sbin:/sbin
 server=https://127.0.0.1:6443
 ssh_port=2222
-programs=${EVENKEEL_KUBERNETES:-${EVENKEEL_LAB_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/evenkeel}/kubernetes/bin}
-usage="usage: control-plane.sh run [--nodes N] [--members N] [--workloads FILE] -- COMMAND…"
+usage="usage: control-plane.sh run [--kubernetes VERSION] [--nodes N] [--members N] [--workloads FILE] -- COMMAND…"
 
+# The oldest minor version that Evenkeel supports, and the newest that conda-forge has.
+oldest=1.20.3
+newest=1.34.3
+
+version=newest
 nodes=8
 members=1
 workloads=
@@ -33,15 +42,23 @@ command=()
 read_arguments() {
     while [ $# -gt 0 ]; do
         case $1 in
-        --nodes) nodes=${2:-} && shift 2 || fail "$usage" ;;
-        --members) members=${2:-} && shift 2 || fail "$usage" ;;
-        --workloads) workloads=${2:-} && shift 2 || fail "$usage" ;;
+        --kubernetes) version=${2:-} ;;
+        --nodes) nodes=${2:-} ;;
+        --members) members=${2:-} ;;
+        --workloads) workloads=${2:-} ;;
         --) shift && command=("$@") && break ;;
         *) fail "unknown argument $1; $usage" ;;
         esac
+        shift 2 || fail "$usage"
     done
-    [[ $nodes =~ ^[0-9]+$ ]] && [ "$nodes" -ge 1 ] && [ "$nodes" -le 50 ] || fail "--nodes takes 1 to 50"
-    [[ $members =~ ^[0-9]+$ ]] && [ "$members" -ge 1 ] && [ "$members" -le "$nodes" ] || fail "--members takes 1 to $nodes"
+    case $version in
+    oldest) version=$oldest ;;
+    newest) version=$newest ;;
+    esac
+    [[ $version =~ ^1\.([0-9]+)\.[0-9]+$ ]] || fail "--kubernetes takes oldest, newest, or a version such as $newest"
+    minor=${BASH_REMATCH[1]}
+    [[ $nodes =~ ^[1-9][0-9]*$ && $nodes -le 50 ]] || fail "--nodes takes 1 to 50"
+    [[ $members =~ ^[1-9][0-9]*$ && $members -le $nodes ]] || fail "--members takes 1 to $nodes"
     [ -z "$workloads" ] || [ -r "$workloads" ] || fail "cannot read $workloads"
     [ ${#command[@]} -gt 0 ] || fail "no command to run; $usage"
 }
@@ -51,8 +68,8 @@ run() {
     read_arguments "$@"
     local isolation=(--net --pid --mount --fork --kill-child --mount-proc)
     "$here/debian-packages.sh" etcd-server:etcd openssh-server:sshd openssh-client:ssh-keygen curl:curl jq:jq \
-        openssl:openssl iproute2:ip util-linux:unshare
-    [ -n "${EVENKEEL_KUBERNETES:-}" ] || EVENKEEL_LAB_CACHE=${programs%/kubernetes/bin} "$here/kubernetes-build.sh"
+        openssl:openssl iproute2:ip util-linux:unshare python3:python3
+    programs=$("$here/kubernetes-programs.sh" "$version")
     # sshd as "root" of a user namespace could not change users, so an ordinary user stays that user and keeps capabilities.
     [ "$(id -u)" = 0 ] || isolation+=(--user --map-current-user --keep-caps)
     unshare "${isolation[@]}" true 2>/dev/null ||
@@ -60,16 +77,17 @@ run() {
 
     lab=$(mktemp -d "${TMPDIR:-/tmp}/evenkeel-lab.XXXXXX")
     # The kernel ends all processes of the lab with its first one, and that one with this script, whatever ends it.
-    setpriv --pdeathsig KILL unshare "${isolation[@]}" "$here/control-plane.sh" inside "$lab" "$@" <&0 &
-    trap "take_down $!" EXIT
+    setpriv --pdeathsig KILL unshare "${isolation[@]}" "$here/control-plane.sh" inside "$lab" "$programs" "$@" <&0 &
+    first_process=$!
+    trap take_down EXIT
     trap 'exit 130' INT TERM HUP
-    wait $!
+    wait "$first_process"
 }
 
 # What is left of a run that failed are its logs.
 take_down() {
     local result=$?
-    kill -KILL "$1" 2>/dev/null && wait "$1" 2>/dev/null || true
+    if kill -KILL "$first_process" 2>/dev/null; then wait "$first_process" 2>/dev/null || true; fi
     if [ "$result" = 0 ]; then
         rm -rf "$lab"
     else
@@ -81,22 +99,23 @@ take_down() {
 
 # Inside: the first process of the namespaces.
 inside() {
-    lab=$1
-    shift
+    lab=$1 programs=$2
+    shift 2
     read_arguments "$@"
-    mkdir -p "$lab"/{logs,etcd,tmp}
+    mkdir -p "$lab"/{logs,etcd}
     # etcd waits for every write to reach the disk; a disk in memory keeps a busy machine from stalling the cluster.
     mount -t tmpfs etcd "$lab/etcd"
     prepare_network
     prepare_operator
     write_credentials
     echo "$server" >"$lab/server"
+    echo "$version" >"$lab/version"
     echo "$ssh_port" >"$lab/ssh_port"
     id -un >"$lab/ssh_user"
 
     start_sshd
     start_control_plane
-    start_hollow_nodes
+    start_kubelets
     wait_until 120 "$nodes ready nodes" all_nodes_ready
     say "$nodes nodes are ready"
     if [ -n "$workloads" ]; then
@@ -112,6 +131,5 @@ inside() {
 
 case ${1:-} in
 run | inside) "$@" ;;
-kubelet) lab=$2 && shift 2 && hollow_kubelet "$@" ;;
 *) fail "$usage" ;;
 esac

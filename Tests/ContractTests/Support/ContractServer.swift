@@ -175,9 +175,9 @@ struct ContractServer: Sendable {
         let name = "contract-\(UUID().uuidString.prefix(8).lowercased())"
         try await create("/api/v1/namespaces", ["metadata": ["name": .string(name)]])
         if isReal {
-            // Pods are refused until their namespace's account is there.
+            // Pods are refused until their namespace's account is there, and before 1.24 its token's Secret.
             try await until("the account", "/api/v1/namespaces/\(name)/serviceaccounts") { accounts in
-                accounts.first?["secrets"]?.array?.isEmpty == false
+                accounts.contains { version.minor >= 24 || $0["secrets"]?.array?.isEmpty == false }
             }
         }
         try await cleaningUp(["/api/v1/namespaces/\(name)"]) { try await body(name) }

@@ -1,4 +1,5 @@
-# Hollow nodes (the kubelet's own code over containers that are only pretended), and the machines' SSH. Sourced, never run.
+# The nodes' addresses, their simulated kubelets and their SSH. Sourced, never run.
+# shellcheck shell=bash disable=SC2154 # control-plane.sh sets the variables.
 
 node_name() { echo "node-$1"; }
 
@@ -6,7 +7,6 @@ node_name() { echo "node-$1"; }
 internal_address() { echo "10.66.0.$1"; }
 loopback_address() { echo "127.0.66.$1"; }
 
-# A kubelet looks its own address up by its name, and refuses 127.0.0.0/8.
 prepare_network() {
     local number
     ip link set lo up
@@ -19,37 +19,23 @@ prepare_network() {
     mount --bind "$lab/hosts" /etc/hosts
 }
 
-# Hollow kubelets of the same second choose the same socket in /tmp for their pretended containers, and would then run each
-# other's pods: every one gets a /tmp of its own. That may hide the lab's folder and the programs, hence the copies.
-hollow_kubelet() {
-    local own=$lab/tmp/$1
-    shift
-    mkdir -p "$own/bin"
-    cp "$lab/kubeconfig-admin" "$own/kubeconfig"
-    mount --bind "$programs" "$own/bin"
-    mount --rbind "$own" /tmp
-    # A kubelet also reads the machine's kernel messages, which only root may.
-    mount --bind /dev/null /dev/kmsg
-    # Its pods write into one map without a lock, which ends the program now and then: with one processor they cannot meet.
-    exec env -u TMPDIR GOMAXPROCS=1 /tmp/bin/kubemark --morph kubelet --kubeconfig /tmp/kubeconfig "$@"
-}
-
-start_hollow_nodes() {
-    local number name zones=(a b c) labels role
+# A control-plane node gets kubeadm's labels and taint, which had the word "master" before 1.24.
+start_kubelets() {
+    local number zones=(a b c) labels taints role=node-role.kubernetes.io/control-plane
+    [ "$minor" -ge 24 ] || role=node-role.kubernetes.io/master
     for ((number = 1; number <= nodes; number++)); do
-        name=$(node_name "$number")
-        labels=topology.kubernetes.io/zone=${zones[(number - 1) % 3]}
-        role=()
+        labels='"topology.kubernetes.io/zone": "'${zones[(number - 1) % 3]}'"'
+        taints=
         if [ "$number" -le "$members" ]; then
-            labels+=,node-role.kubernetes.io/control-plane=,node-role.kubernetes.io/master=
-            role=(--register-with-taints 'node-role.kubernetes.io/master=:NoSchedule')
+            labels+=', "node-role.kubernetes.io/control-plane": "", "'$role'": ""'
+            taints='{"key": "'$role'", "effect": "NoSchedule"}'
         elif ((number % 4 == 0)); then
-            labels+=,pool=special
-            role=(--register-with-taints 'pool=special:NoSchedule')
+            labels+=', "pool": "special"'
+            taints='{"key": "pool", "value": "special", "effect": "NoSchedule"}'
         fi
-        serve "$name" unshare --mount "$here/control-plane.sh" kubelet "$lab" "$name" --name "$name" \
-            --kubelet-port $((20000 + number)) --kubelet-read-only-port $((21000 + number)) \
-            --node-labels "$labels" "${role[@]}"
+        serve "$(node_name "$number")" python3 "$here/parts/simulated-kubelet.py" --name "$(node_name "$number")" \
+            --address "$(internal_address "$number")" --version "v$version" --labels "{$labels}" --taints "[$taints]" \
+            --server "$server" --pki "$lab/pki"
     done
 }
 

@@ -1,4 +1,5 @@
 # The cluster's servers, all on 127.0.0.1. Sourced, never run.
+# shellcheck shell=bash disable=SC2154 # control-plane.sh sets the variables.
 
 # What the users with tokens ask for is written down, one line of JSON a request, and who deletes pods; the lab's own servers
 # use certificates.
@@ -31,19 +32,12 @@ start_etcd() {
     done
 }
 
-# Until 1.23 the two controllers also served without encryption, unless told not to.
-without_plain_port() {
-    local version
-    version=$("$programs/kube-apiserver" --version | cut -d . -f 2)
-    [ "$version" -ge 23 ] || echo --port=0
-}
-
 start_control_plane() {
-    local number doors= plain
+    local number endpoints='' insecure_port=() taint_eviction=()
     start_etcd
-    for number in $(seq "$members"); do doors+=,http://$(member_address "$number"):2379; done
+    for number in $(seq "$members"); do endpoints+=,http://$(member_address "$number"):2379; done
     write_audit_policy
-    serve kube-apiserver "$programs/kube-apiserver" --etcd-servers "${doors#,}" \
+    serve kube-apiserver "$programs/kube-apiserver" --etcd-servers "${endpoints#,}" \
         --bind-address 127.0.0.1 --advertise-address 127.0.0.1 --secure-port "${server##*:}" \
         --etcd-compaction-interval 15s --endpoint-reconciler-type none --service-cluster-ip-range 10.0.0.0/24 \
         --tls-cert-file "$lab/pki/apiserver.crt" --tls-private-key-file "$lab/pki/apiserver.key" \
@@ -55,16 +49,20 @@ start_control_plane() {
     say "the API server answers"
     api GET /apis/policy | jq --raw-output .preferredVersion.groupVersion >"$lab/policy"
 
+    # Before 1.23 the controller manager and the scheduler also served without TLS, unless told not to.
+    [ "$minor" -ge 23 ] || insecure_port=(--port=0)
+    # Before 1.29 this controller was a part of `nodelifecycle`.
+    [ "$minor" -lt 29 ] || taint_eviction=(--controllers taint-eviction-controller)
     # Without generous rates the controllers throttle themselves, and replacements arrive late. A node is called lost only
-    # after two minutes, since a busy machine delays the heartbeats of hollow nodes.
-    plain=$(without_plain_port)
+    # after two minutes, since a busy machine delays the heartbeats.
     local client=(--kubeconfig "$lab/kubeconfig-admin" --kube-api-qps 200 --kube-api-burst 400)
     serve kube-controller-manager "$programs/kube-controller-manager" "${client[@]}" --leader-elect=false \
-        --bind-address 127.0.0.1 $plain --cert-dir "$lab/pki/controllers" --node-monitor-grace-period 120s \
+        --bind-address 127.0.0.1 "${insecure_port[@]}" --cert-dir "$lab/pki/controllers" \
+        --node-monitor-grace-period 120s \
         --controllers deployment,replicaset,replicationcontroller,statefulset,daemonset,job,disruption,nodelifecycle,namespace \
         --controllers serviceaccount,serviceaccount-token,garbagecollector,podgc,ttl,endpoint \
-        --controllers persistentvolume-binder,pvc-protection,pv-protection \
+        --controllers persistentvolume-binder,pvc-protection,pv-protection "${taint_eviction[@]}" \
         --root-ca-file "$lab/pki/ca.crt" --service-account-private-key-file "$lab/pki/accounts.key"
     serve kube-scheduler "$programs/kube-scheduler" "${client[@]}" --leader-elect=false \
-        --bind-address 127.0.0.1 $plain --cert-dir "$lab/pki/scheduler"
+        --bind-address 127.0.0.1 "${insecure_port[@]}" --cert-dir "$lab/pki/scheduler"
 }

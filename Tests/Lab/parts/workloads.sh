@@ -1,4 +1,5 @@
 # The workloads of a file, created one by one through the API and awaited. Sourced, never run.
+# shellcheck shell=bash disable=SC2154 # control-plane.sh sets the variables.
 
 # The API takes no list, and every kind has its own address.
 create_workloads() {
@@ -12,7 +13,7 @@ create_workloads() {
         | [$group + $namespace + "/" + (.kind | ascii_downcase) + "s", tojson] | join("\t")' "$1")
 }
 
-# Pretended containers never end by themselves: the pods of a job that is labelled `lab: finishes` are ended here.
+# Simulated containers never end by themselves: the pods of a job that is labelled `lab: finishes` are ended here.
 finish_jobs() {
     local path body=$lab/succeeded.json
     echo '{"status": {"phase": "Succeeded"}}' >"$body"
