@@ -41,8 +41,8 @@ extension Report {
         let firstCordon = events.first { if case .cordoned = $0.event { true } else { false } }?.at
         before = ledger.trouble(since: firstCordon ?? time.end, in: time)
         leftOut = LeftOut.all(of: plan, events)
-        nodesNotReady = ledger.runs[0].nodesNotReady(about: .everything)
-        nodesUnproven = stories.unprovenNodes
+        nodesNotReady = ledger.runs[0].nodesNotReady(about: .everything) ?? []
+        nodesUnproven = stories.unprovenNodes ?? []
         notices = StepNotice.all(in: events)
         evictions = Self.evictions(events)
         refusals = events.count { if case .evictionRefused = $0.event { true } else { false } }

@@ -13,10 +13,10 @@ package struct Report: Hashable, Sendable, Codable {
     package var workloads: [Workload]
     /// Nodes that the campaign was about and that were not served.
     package var leftOut: [LeftOut]
-    /// Every node that turned NotReady during the run; nil if none did.
-    package var nodesNotReady: [NotReadyPeriod]?
-    /// Nodes that are back in service although no pod has started on them; nil if there is none.
-    package var nodesUnproven: [String]?
+    /// Every node that turned NotReady during the run.
+    package var nodesNotReady: [NotReadyPeriod]
+    /// Nodes that are back in service although no pod has started on them.
+    package var nodesUnproven: [String]
     /// What playbook steps wrote for the report.
     package var notices: [StepNotice]
     /// Pods that the API server let go.
@@ -149,8 +149,8 @@ package struct Report: Hashable, Sendable, Codable {
         try container.encode(nodes, forKey: .nodes)
         try container.encode(workloads, forKey: .workloads)
         try container.encode(leftOut, forKey: .leftOut)
-        try container.encodeIfPresent(nodesNotReady, forKey: .nodesNotReady)
-        try container.encodeIfPresent(nodesUnproven, forKey: .nodesUnproven)
+        try container.encode(nodesNotReady, forKey: .nodesNotReady)
+        try container.encode(nodesUnproven, forKey: .nodesUnproven)
         try container.encode(notices, forKey: .notices)
         try container.encode(evictions, forKey: .evictions)
         try container.encode(refusals, forKey: .refusals)

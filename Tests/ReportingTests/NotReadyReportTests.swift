@@ -7,7 +7,7 @@ struct NotReadyReportTests {
         var story = Story([0: .admission, 20: .nodeNotReady(node: "w-9", message: "no status", inMaintenance: false)])
         story.add([31: .nodeReadyAgain(node: "w-9"), 100: .finished])
         story.workload(.web, of: 2, [0: 2, 21: 0, 33: 2])
-        let period = try #require(story.report().nodesNotReady?.first)
+        let period = try #require(story.report().nodesNotReady.first)
         #expect(period.node == "w-9" && period.seconds == 11 && period.message == "no status" && period.to != nil)
         #expect(story.text().contains("NotReady outside their maintenance: w-9 (11 s)"))
         #expect(story.text(width: 200).contains("w-9 was not Ready"))
@@ -15,7 +15,7 @@ struct NotReadyReportTests {
 
     @Test func `a node that is still NotReady counts up to the end of the run`() {
         let story = Story([20: .nodeNotReady(node: "w-1", message: nil, inMaintenance: true), 50: .halt])
-        #expect(story.report().nodesNotReady?.map(\.seconds) == [30])
+        #expect(story.report().nodesNotReady.map(\.seconds) == [30])
         #expect(story.text().contains("NotReady during their maintenance: w-1 (\u{2265} 30 s)"))
     }
 
@@ -25,7 +25,7 @@ struct NotReadyReportTests {
         #expect(story.report().nodesUnproven == ["w-1"])
         #expect(story.text().contains("not proven to run pods, as none has started there: w-1"))
         story.add([6: .podStarted(node: "w-1", pod: nil)])
-        #expect(story.report().nodesUnproven == nil)
+        #expect(story.report().nodesUnproven.isEmpty)
     }
 
     @Test func `a node that is cordoned again after its failure counts as failed`() {

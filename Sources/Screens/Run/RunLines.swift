@@ -99,9 +99,10 @@ package struct RunLines {
         case .evacuated(let node): "\(node): its pods are removed without its machine"
         case .waveFinished(let wave): "wave \(wave): done, all workloads are healthy"
         case .nodeFailed(let node, let phase, let reason): "\(node): FAILED while \(phase.words): \(reason)"
-        case .nodeNotReady(let node, let message, let inMaintenance):
-            "\(node): \(inMaintenance ? "NotReady during its maintenance" : "turned NotReady")"
-                + (message.map { ": \($0)" } ?? "")
+        case .nodeNotReady(let node, let message, inMaintenance: true):
+            "\(node): NotReady during its maintenance\(message.map { ": \($0)" } ?? "")"
+        case .nodeNotReady(let node, let message, inMaintenance: false):
+            "\(node): turned NotReady\(message.map { ": \($0)" } ?? "")"
         case .nodeReadyAgain(let node): "\(node): Ready again"
         case .skipWanted(let node, let who): "\(node): \(who) wants the run to continue without it"
         case .interrupted: "interrupted: nothing new starts"

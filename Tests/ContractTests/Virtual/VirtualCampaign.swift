@@ -47,14 +47,15 @@ struct VirtualCampaign {
         for app in script.apps { cluster.create(app) }
         cluster.settle()
         let waves = isPlanned ? Self.plan(nodes, script.maxOut, cluster) : Self.byName(nodes, script.maxOut)
-        outline = RolloutOutline(
+        var outline = RolloutOutline(
             waves: waves,
             steps: Dictionary(uniqueKeysWithValues: waves.flatMap(\.nodes).map { ($0, ["service"]) }),
             rebalances: seed % 2 == 0,
             pace: pace,
             deadlines: Deadlines(drain: .seconds(300), nodeReady: .seconds(120), recover: .seconds(300))
         )
-        machine = Rollout(outline)
+        outline.podCheck = PodCheck(notReadyDelay: .seconds(5))
+        (self.outline, machine) = (outline, Rollout(outline))
         cluster.send("PATCH", "/api/v1/nodes/\(foreign)", ["spec": ["unschedulable": true]])
     }
 
@@ -236,6 +237,10 @@ struct VirtualCampaign {
             let pause = Duration.seconds(1 + Int64(script.below(20)))
             steps.append((cluster.now + pause, .stepFinished(node: node, step: step, report: report)))
             return []
+        case .probe(let node):
+            // Every second node has no probe pod, so its first pod is the proof.
+            let hasProbe = (node.utf8.last ?? 0).isMultiple(of: 2)
+            return [hasProbe ? .podStarted(node: node, pod: nil) : .probeUnavailable(node: node, reason: nil)]
         case .record(let event): return [event]
         case .rebalance(let mayMove):
             if let event = machine.nextRelocation(mayMove: mayMove) { return [event] }
