@@ -222,9 +222,8 @@ package enum KoreanPhrases {
             "$1: 더 비어 있는 노드로 이동 (요청된 CPU 또는 메모리: 가장 찬 노드 $2 → $3, 가장 빈 노드 $4 → $5)"
         ),
         Phrase("…: NotReady during its maintenance: …", "$1: 점검 중 NotReady 상태입니다: $2"),
-        Phrase("…: NotReady during its maintenance", "$1: 점검 중 NotReady 상태입니다"),
         Phrase("…: turned NotReady: …", "$1: NotReady 상태가 되었습니다: $2"),
-        Phrase("…: turned NotReady", "$1: NotReady 상태가 되었습니다"),
+        Phrase("no reason is given", "이유가 보고되지 않았습니다"),
         Phrase("…: Ready again", "$1: 다시 Ready 상태입니다"),
         Phrase("NotReady outside their maintenance: …", "점검 중이 아닐 때 NotReady였던 노드: $1"),
         Phrase("NotReady during their maintenance: …", "점검 중 NotReady였던 노드: $1"),

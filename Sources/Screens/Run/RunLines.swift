@@ -100,9 +100,9 @@ package struct RunLines {
         case .waveFinished(let wave): "wave \(wave): done, all workloads are healthy"
         case .nodeFailed(let node, let phase, let reason): "\(node): FAILED while \(phase.words): \(reason)"
         case .nodeNotReady(let node, let message, inMaintenance: true):
-            "\(node): NotReady during its maintenance\(message.map { ": \($0)" } ?? "")"
+            "\(node): NotReady during its maintenance: \(message ?? "no reason is given")"
         case .nodeNotReady(let node, let message, inMaintenance: false):
-            "\(node): turned NotReady\(message.map { ": \($0)" } ?? "")"
+            "\(node): turned NotReady: \(message ?? "no reason is given")"
         case .nodeReadyAgain(let node): "\(node): Ready again"
         case .skipWanted(let node, let who): "\(node): \(who) wants the run to continue without it"
         case .interrupted: "interrupted: nothing new starts"
