@@ -19,6 +19,10 @@
 #
 #   evenkeel drain cp-2 --powered-off cp-2 --remove-etcd-member
 #
+# The node keeps the kubelet's flags in kubeadm-flags.env, its CRI socket, and the address and port of its API server.
+# A reinstalled machine has lost them, and joins with the defaults of kubeadm. kubeadm writes the kubelet's config.yaml
+# and the static pods from the cluster's ConfigMaps: the run names the settings that the node had beyond those.
+#
 # You can run it again after an interruption. A node that has joined in this run is left alone.
 name: node-replace
 description: a node leaves its cluster and joins it again
@@ -43,13 +47,58 @@ inputs:
 
 stages:
   - roles: [firstControlPlane, controlPlane, worker]
+    prepare:
+      # The reset deletes what the node joined with. The folder `joined-with` keeps it until the node has joined again,
+      # also from one run to the next.
+      - name: the kubelet's flags can be kept
+        check: &joined |
+          test -e "/var/lib/evenkeel/joined-$RUN_ID"
+        run: &keep |
+          kept=/var/lib/evenkeel/joined-with flags=/var/lib/kubelet/kubeadm-flags.env
+          mkdir -p -m 700 "$kept"
+          keep() { cat >"$kept/$1.part" && mv "$kept/$1.part" "$kept/$1"; }
+          refuse() {
+            echo "kubeadm cannot write this part of $flags again, so it would be lost: $1" >&2
+            echo "move it to KUBELET_EXTRA_ARGS in /etc/default/kubelet or /etc/sysconfig/kubelet" >&2
+            exit 1
+          }
+          if [ -e "$flags" ]; then
+            if other=$(grep -v -e '^KUBELET_KUBEADM_ARGS=' -e '^ *#' -e '^ *$' "$flags"); then refuse "$other"; fi
+            set -f
+            set -- $(sed -n 's/^KUBELET_KUBEADM_ARGS=//p' "$flags" | tail -n 1 | sed 's/^"\(.*\)" *$/\1/')
+            set +f
+            pairs=
+            while [ $# -gt 0 ]; do
+              case $1 in
+              --?*=*) pair=$1 ;;
+              --?*) case ${2:--} in -*) pair=$1=true ;; *) pair=$1=$2; shift ;; esac ;;
+              *) refuse "$1" ;;
+              esac
+              case $pair in
+              *[\"\'\\]*) refuse "$pair" ;;
+              --container-runtime-endpoint=*) ;;
+              *) pairs="$pairs $pair" ;;
+              esac
+              shift
+            done
+            echo "$pairs" | keep flags
+            socket=$(cd /var/lib/kubelet && cat kubeadm-flags.env instance-config.yaml config.yaml 2>/dev/null |
+              sed -n -e 's/.*--container-runtime-endpoint[= ]\([^ "]*\).*/\1/p' \
+                -e 's/^containerRuntimeEndpoint: *"*\([^"][^"]*\)"*$/\1/p' | grep / | head -n 1)
+            echo "$socket" | keep socket
+          fi
+          for file in /etc/kubernetes/pki/ca.crt /var/lib/kubelet/config.yaml /etc/kubernetes/manifests/kube-*.yaml; do
+            if [ -e "$file" ]; then keep "${file##*/}" <"$file"; fi
+          done
+
     steps:
       # Check everything before anything changes.
       - name: the machine is ready to join
         run: |
           command -v kubeadm >/dev/null || { echo "kubeadm is not installed" >&2; exit 1; }
           command -v kubelet >/dev/null || { echo "the kubelet is not installed" >&2; exit 1; }
-          systemctl is-active --quiet containerd || { echo "containerd does not run" >&2; exit 1; }
+          systemctl is-active --quiet containerd || systemctl is-active --quiet crio ||
+            { echo "neither containerd nor CRI-O runs" >&2; exit 1; }
           if [ "$ROLE" != worker ] && [ -z "$CERTIFICATE_KEY" ]; then
             echo "CERTIFICATE_KEY is needed for a control-plane node" >&2
             exit 1
@@ -58,6 +107,11 @@ stages:
             echo "curl is not installed, and etcd is asked with it" >&2
             exit 1
           fi
+
+      # The files may have changed since the preparation.
+      - name: keep what the node joined with
+        check: *joined
+        run: *keep
 
   # etcd needs a majority without this member. With three members, the other two must be healthy.
   - roles: [firstControlPlane, controlPlane]
@@ -80,31 +134,93 @@ stages:
               test ! -e /etc/kubernetes/manifests/kube-apiserver.yaml
           }
         run: |
-          kubeadm reset --force
+          socket=$(cat /var/lib/evenkeel/joined-with/socket 2>/dev/null || :)
+          kubeadm reset --force ${socket:+--cri-socket "$socket"}
         timeout: 10m
 
-      # kubeadm refuses to join while the old Node is still Ready. That can be up to a minute after the reset, so this
-      # is repeated. The secrets are in a file that only root can read, not in arguments.
+      # kubeadm refuses to join while the old Node is Ready. It stays Ready for the node-monitor-grace-period of the
+      # controller manager, by default 50 seconds. A bootstrap token may read Nodes.
+      - name: wait until the old Node is NotReady
+        check: |
+          test -e "/var/lib/evenkeel/joined-$RUN_ID"
+        run: |
+          umask 077
+          config=/var/lib/evenkeel/joined-with/kubeconfig
+          trap 'rm -f "$config"' EXIT
+          {
+            echo "clusters: [{name: it, cluster: {server: \"https://$ENDPOINT\", certificate-authority: ca.crt}}]"
+            echo "users: [{name: it, user: {token: \"$TOKEN\"}}]"
+            echo "contexts: [{name: it, context: {cluster: it, user: it}}]"
+            echo "current-context: it"
+          } >"$config"
+          end=$(($(date +%s) + 540))
+          while ready=$(kubectl --kubeconfig "$config" --request-timeout 10s get node "$NODE" --ignore-not-found \
+            --output 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'); do
+            [ "$ready" = True ] || exit 0
+            if [ "$(date +%s)" -ge "$end" ]; then
+              echo "the Node $NODE stays Ready without its kubelet: does another machine have this name?" >&2
+              exit 1
+            fi
+            sleep 2
+          done
+          echo "evenkeel-notice: kubectl cannot read the old Node from $NODE; the join is retried while it is Ready"
+        undo: |
+          rm -f /var/lib/evenkeel/joined-with/kubeconfig
+        timeout: 10m
+
+      # The secrets are in a file that only root can read, not in arguments.
       - name: join
         check: |
           test -e "/var/lib/evenkeel/joined-$RUN_ID"
         run: |
-          if [ -e /etc/kubernetes/kubelet.conf ] || [ -e /etc/kubernetes/bootstrap-kubelet.conf ]; then
-            kubeadm reset --force
+          kept=/var/lib/evenkeel/joined-with
+          socket=$(cat /var/lib/evenkeel/joined-with/socket 2>/dev/null || :)
+          if [ -e /etc/kubernetes/kubelet.conf ] || [ -e /etc/kubernetes/bootstrap-kubelet.conf ] ||
+            [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
+            kubeadm reset --force ${socket:+--cri-socket "$socket"}
           fi
+          endpoint=$(cat "$kept/kube-apiserver.yaml" 2>/dev/null |
+            sed -n 's/.*advertise-address.endpoint: //p' | tr -d "[]\"'")
           umask 077
-          mkdir -p /var/lib/evenkeel
           {
             echo "apiVersion: kubeadm.k8s.io/$API"
             echo "kind: JoinConfiguration"
-            echo "nodeRegistration: {name: \"$NODE\"}"
+            echo "nodeRegistration:"
+            echo "  name: \"$NODE\""
+            if [ -n "$socket" ]; then echo "  criSocket: \"$socket\""; fi
+            echo "  kubeletExtraArgs:"
+            case $API in v1beta3) entry='    \1: "\2"' ;; *) entry='  - {name: \1, value: "\2"}' ;; esac
+            if [ -e "$kept/flags" ]; then tr ' ' '\n' <"$kept/flags" | sed -n "s/^--\([^=]*\)=\(.*\)/$entry/p"; fi
             echo "discovery:"
             echo "  bootstrapToken: {apiServerEndpoint: \"$ENDPOINT\", token: \"$TOKEN\", caCertHashes: [\"$CA_HASH\"]}"
-            if [ "$ROLE" != worker ]; then echo "controlPlane: {certificateKey: \"$CERTIFICATE_KEY\"}"; fi
+            if [ "$ROLE" != worker ]; then
+              echo "controlPlane:"
+              echo "  certificateKey: \"$CERTIFICATE_KEY\""
+              if [ -n "$endpoint" ]; then
+                echo "  localAPIEndpoint: {advertiseAddress: \"${endpoint%:*}\", bindPort: ${endpoint##*:}}"
+              fi
+            fi
           } >/var/lib/evenkeel/join.yaml
           kubeadm join --config /var/lib/evenkeel/join.yaml
           rm -f /var/lib/evenkeel/join.yaml
           touch "/var/lib/evenkeel/joined-$RUN_ID"
+          if [ ! -e "$kept/flags" ]; then
+            echo "evenkeel-notice: $NODE had no kubeadm-flags.env, so its kubelet has the default flags of kubeadm"
+          fi
+          if [ "$ROLE" != worker ] && [ -z "$endpoint" ]; then
+            echo "evenkeel-notice: the API server of $NODE has the default address and port: its old ones are not known"
+          fi
+          before=/var/lib/evenkeel/before-$RUN_ID
+          for file in /var/lib/kubelet/config.yaml /etc/kubernetes/manifests/kube-*.yaml; do
+            [ -e "$file" ] && [ -e "$kept/${file##*/}" ] || continue
+            lost=$(grep -v -x -F -f "$file" "$kept/${file##*/}" | sed 's/^ *\(- \)*//; s/[:=].*//' | sort -u |
+              paste -s -d ' ')
+            [ -n "$lost" ] || continue
+            mkdir -p "$before"
+            mv "$kept/${file##*/}" "$before"
+            echo "evenkeel-notice: $file no longer has the node's own values of: $lost. The old file is in $before"
+          done
+          rm -r "$kept"
         verify: |
           for attempt in 1 2 3 4 5 6 7 8 9 10 11 12; do
             if systemctl is-active --quiet kubelet; then exit 0; fi

@@ -17,13 +17,24 @@ struct NodePlaybookTests {
         for word in "$@"; do test ! -e "/fail/kubeadm-$word" || { echo "kubeadm: told to fail" >&2; exit 1; }; done
         case "$1 $2" in
         "reset phase") rm -f /etc/kubernetes/manifests/etcd.yaml ;;
-        "reset --force") rm -rf /etc/kubernetes/manifests /etc/kubernetes/kubelet.conf /etc/kubernetes/bootstrap-kubelet.conf ;;
+        "reset --force") rm -rf /etc/kubernetes/* /var/lib/kubelet/* ;;
         "join --config")
             touch /etc/kubernetes/bootstrap-kubelet.conf
             stat -c %a "$3" >/var/lib/join.mode; cp "$3" /var/lib/join.copy
             test ! -e /fail/half-way || exit 1
+            mkdir -p /var/lib/kubelet; echo 'kind: KubeletConfiguration' >/var/lib/kubelet/config.yaml
             test ! -e /var/lib/join-etcd || sh /var/lib/join-etcd
             mv /etc/kubernetes/bootstrap-kubelet.conf /etc/kubernetes/kubelet.conf ;;
+        esac
+        """
+
+    /// The old Node is Ready once more if the file /run/ready is there.
+    private static let kubectl = """
+        case "$*" in
+        *"get node node-1"*)
+            grep --quiet 'token: "abcdef' "$2" || exit 1
+            if rm /run/ready 2>/dev/null; then echo "the Node is Ready" >>/var/log/calls; echo True; else echo Unknown; fi ;;
+        *) echo "kubectl $*" >>/var/log/calls; test ! -e /fail/readyz ;;
         esac
         """
 
@@ -35,7 +46,7 @@ struct NodePlaybookTests {
     private func member(_ machine: PracticeMachine) async throws {
         try await machine.standIn(Self.kubeadm, for: "kubeadm")
         try await machine.standIn("", for: "kubelet")
-        try await machine.standIn("echo \"kubectl $*\" >>/var/log/calls; test ! -e /fail/readyz", for: "kubectl")
+        try await machine.standIn(Self.kubectl, for: "kubectl")
         let manifests = machine.environment.role == .worker ? "" : "etcd.yaml kube-apiserver.yaml"
         try await machine.command(
             "mkdir -p /etc/kubernetes/manifests; cd /etc/kubernetes/manifests; touch ../kubelet.conf \(manifests)"
@@ -71,6 +82,87 @@ struct NodePlaybookTests {
             let again = second.dropFirst().filter { $0.outcome != .alreadyDone }
             #expect(again.map(\.name) == (role == .worker ? [] : ["etcd counts on this node"]), "\(second.lines)")
             #expect(try await machine.calls() == [rest[0]])
+        }
+    }
+
+    private static let ownSettings = """
+        mkdir -p /var/lib/kubelet; cd /var/lib/kubelet
+        echo 'KUBELET_KUBEADM_ARGS="--container-runtime-endpoint=unix:///run/crio/crio.sock --node-labels=a=1,b=2 \
+        --max-pods 50 --rotate-certificates --node-ip=fd00::7"' >kubeadm-flags.env
+        printf '%s\\n' 'kind: KubeletConfiguration' 'podPidsLimit: 99' >config.yaml
+        echo "    kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint: '[fd00::7]:8443'" \\
+          >/etc/kubernetes/manifests/kube-apiserver.yaml
+        """
+
+    @Test(arguments: ["v1beta4", "v1beta3"])
+    func `node-replace: a node joins with its flags, socket and address, also in a new run after the reset`(
+        api: String
+    ) async throws {
+        try await PracticeMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
+            try await member(machine)
+            try await machine.command(Self.ownSettings)
+            var interrupted = machine
+            for stage in interrupted.playbook.stages.indices {
+                interrupted.playbook.stages[stage].steps.removeAll { $0.name == "join" }
+            }
+            #expect(try await interrupted.perform().trouble == nil)
+            #expect(try await machine.calls().last == "kubeadm reset --force --cri-socket unix:///run/crio/crio.sock")
+
+            machine.environment.runID = "second"
+            #expect(try await machine.prepare().trouble == nil)
+            let reports = try await machine.perform(["API": api])
+            #expect(reports.trouble == nil)
+            let flags = [
+                ("node-labels", "a=1,b=2"), ("max-pods", "50"), ("rotate-certificates", "true"), ("node-ip", "fd00::7"),
+            ]
+            let entries = flags.map {
+                api == "v1beta3" ? "    \($0): \"\($1)\"\n" : "  - {name: \($0), value: \"\($1)\"}\n"
+            }
+            let settings = try await machine.command("cat /var/lib/join.copy")
+            let registration =
+                "  criSocket: \"unix:///run/crio/crio.sock\"\n  kubeletExtraArgs:\n\(entries.joined())discovery:"
+            #expect(settings.contains(registration), "\(settings)")
+            #expect(settings.hasSuffix("  localAPIEndpoint: {advertiseAddress: \"fd00::7\", bindPort: 8443}\n"))
+            #expect(
+                reports.noticeLines == [
+                    "/var/lib/kubelet/config.yaml no longer has the node's own values of: podPidsLimit. "
+                        + "The old file is in /var/lib/evenkeel/before-second"
+                ]
+            )
+        }
+    }
+
+    @Test func `node-replace: a flag that cannot be written again is refused before the node leaves service`()
+        async throws
+    {
+        try await PracticeMachine.run("node-replace", inputs: Self.inputs) { machine in
+            try await member(machine)
+            for (line, lost) in [("KUBELET_KUBEADM_ARGS=\"-v=2\"", "-v=2"), ("GOGC=50", "GOGC=50")] {
+                try await machine.command("mkdir -p /var/lib/kubelet; echo '\(line)' >\(KubeadmNode.flags)")
+                let reports = try await machine.prepare()
+                #expect(reports.last?.outcome == .failed)
+                #expect(reports.last?.output.contains("so it would be lost: \(lost)\n") == true)
+            }
+        }
+    }
+
+    @Test func `node-replace: the join waits for the old Node, and a machine without flags says so`() async throws {
+        try await PracticeMachine.run("node-replace", inputs: Self.inputs) { machine in
+            try await member(machine)
+            try await machine.command("touch /run/ready")
+            let reports = try await machine.perform()
+            #expect(reports.last?.attempts == 1)
+            let calls = try await machine.calls().dropFirst().prefix(3)
+            #expect(
+                calls == [
+                    "kubeadm reset --force", "the Node is Ready", "kubeadm join --config /var/lib/evenkeel/join.yaml",
+                ]
+            )
+            #expect(
+                reports.noticeLines == [
+                    "node-1 had no kubeadm-flags.env, so its kubelet has the default flags of kubeadm"
+                ]
+            )
         }
     }
 
@@ -137,7 +229,7 @@ struct NodePlaybookTests {
             #expect(reports.last?.name == "join")
             #expect(reports.last?.attempts == 7)
             #expect(reports.last?.failure?.hasSuffix("undone") == true && reports.last?.isUndone == true)
-            #expect(try await machine.command("ls -A /var/lib/evenkeel").isEmpty)
+            #expect(try await machine.command("grep -r -l abcdef /var/lib/evenkeel || :").isEmpty)
             try await machine.mend()
             _ = try await machine.calls()
             #expect(try await machine.perform().trouble == nil)

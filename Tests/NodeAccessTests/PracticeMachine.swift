@@ -167,6 +167,12 @@ extension [StepReport] {
     /// Why the last step failed, with the end of its output.
     var trouble: String? { last?.outcome == .failed ? last?.trouble : nil }
     var failedStep: String? { last?.outcome == .failed ? last?.name : nil }
+    /// What the steps wrote after `evenkeel-notice: `.
+    var noticeLines: [String] {
+        flatMap { $0.output.split(whereSeparator: \.isNewline) }.compactMap { line in
+            line.wholeMatch(of: /evenkeel-notice: (.*)/).map { String($0.1) }
+        }
+    }
     /// The lines of all steps that were not done now.
     var notDone: [String] { filter { $0.outcome != .done }.lines }
 }
