@@ -27,6 +27,7 @@ inputs:
 steps:
   - name: bring the package
     check: |
+      test ! -e /var/lib/evenkeel/holds
       test "$(dpkg-query --show --showformat='${Version}' "$PACKAGE" 2>/dev/null)" = "$VERSION"
     upload:
       file: ${FILE}
@@ -36,8 +37,12 @@ steps:
       test "$(dpkg-deb --field "/var/lib/evenkeel/containerd/$PACKAGE.deb" Version)" = "$VERSION"
 
   # The package may restart containerd itself. That does no harm: the next step restarts it anyway.
+  #
+  # apt ends the hold of a package that it changes, so the step sets the holds again, also after a failure. The file
+  # `holds` keeps them if the step is killed.
   - name: install containerd
     check: |
+      test ! -e /var/lib/evenkeel/holds
       test "$(dpkg-query --show --showformat='${Version}' "$PACKAGE" 2>/dev/null)" = "$VERSION"
     run: |
       export DEBIAN_FRONTEND=noninteractive
@@ -50,10 +55,22 @@ steps:
         done
         printf '%s\n' "$text"
       }
+      hold_again() {
+        for package in $(sort -u /var/lib/evenkeel/holds); do
+          apt-mark showhold | grep --quiet --line-regexp --fixed-strings "$package" || apt-mark hold "$package"
+        done
+        rm /var/lib/evenkeel/holds
+      }
+      mkdir -p /var/lib/evenkeel
+      apt-mark showhold >>/var/lib/evenkeel/holds
+      trap hold_again EXIT
+      trap 'exit 143' TERM
       apt install --allow-change-held-packages \
         --option Dir::Etc::SourceList=/dev/null --option Dir::Etc::SourceParts=/dev/null \
         --option Dpkg::Options::=--force-confdef --option Dpkg::Options::=--force-confold \
         "/var/lib/evenkeel/containerd/$PACKAGE.deb"
+      find /etc -name '*.dpkg-dist' -o -name '*.ucf-dist' |
+        sed 's/.*/evenkeel-notice: & is a new configuration file that is not in use: compare it with yours/'
     verify: |
       test -z "$(dpkg --audit)"
     timeout: 10m

@@ -46,8 +46,11 @@ prepare:
     retries: 2
 
 steps:
+  # apt ends the hold of a package that it changes, so the step sets the holds again, also after a failure. The file
+  # `holds` keeps them if the step is killed.
   - name: install Docker
     check: |
+      test ! -e /var/lib/evenkeel/holds
       for package in $PACKAGES; do
         test "$(dpkg-query --show --showformat='${Version}' "$package" 2>/dev/null)" = "$VERSION" || exit 1
       done
@@ -64,8 +67,20 @@ steps:
       }
       set --
       for package in $PACKAGES; do set -- "$@" "$package=$VERSION"; done
+      hold_again() {
+        for package in $(sort -u /var/lib/evenkeel/holds); do
+          apt-mark showhold | grep --quiet --line-regexp --fixed-strings "$package" || apt-mark hold "$package"
+        done
+        rm /var/lib/evenkeel/holds
+      }
+      mkdir -p /var/lib/evenkeel
+      apt-mark showhold >>/var/lib/evenkeel/holds
+      trap hold_again EXIT
+      trap 'exit 143' TERM
       apt install --allow-change-held-packages \
         --option Dpkg::Options::=--force-confdef --option Dpkg::Options::=--force-confold "$@"
+      find /etc -name '*.dpkg-dist' -o -name '*.ucf-dist' |
+        sed 's/.*/evenkeel-notice: & is a new configuration file that is not in use: compare it with yours/'
     verify: |
       test -z "$(dpkg --audit)"
     undo: |

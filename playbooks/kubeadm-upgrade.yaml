@@ -136,13 +136,23 @@ stages:
       # kubeadm upgrades kube-proxy and CoreDNS on all nodes at once, with the last control-plane node. So their images
       # must be there before. The new kubeadm knows from the cluster's settings which images it needs: it is unpacked
       # for this, but not installed yet. A bundle brings its images, and a trial changes none of these.
+      #
+      # crictl and kubeadm pull through the CRI, so the runtime's mirrors and credentials apply; `ctr pull` ignores
+      # them. kubeadm can only pull all of its images, so it is used where crictl is missing and an image is missing.
       - name: bring the images
         run: |
+          socket=$(cd /var/lib/kubelet && cat kubeadm-flags.env instance-config.yaml config.yaml 2>/dev/null |
+            sed -n -e 's/.*--container-runtime-endpoint[= ]\([^ "]*\).*/\1/p' \
+              -e 's/^containerRuntimeEndpoint: *"*\([^"][^"]*\)"*$/\1/p' | grep / | head -n 1)
           for images in /var/lib/evenkeel/checked/images/*.tar; do
-            if [ -e "$images" ]; then ctr --namespace k8s.io images import "$images"; fi
+            [ -e "$images" ] || continue
+            case $socket in
+            *crio*) podman load --input "$images" ;;
+            *) ctr --namespace k8s.io images import "$images" ;;
+            esac
           done
           case $BUNDLE$UPGRADE_STEP in '' | confirm) ;; *) exit 0 ;; esac
-          work=$(mktemp -d)
+          work=$(mktemp -d /var/lib/evenkeel/kubeadm.XXXXXX)
           trap 'rm -rf "$work"' EXIT
           set -- /var/lib/evenkeel/checked/kubeadm_"${TARGET_VERSION#v}"-*.deb
           if [ -e "$1" ] && command -v dpkg-deb >/dev/null; then
@@ -156,9 +166,25 @@ stages:
           sed "s/^kubernetesVersion:.*/kubernetesVersion: v${TARGET_VERSION#v}/" "$work/cluster" >"$work/target"
           "$work/usr/bin/kubeadm" config images list --config "$work/target" >"$work/images"
           if [ "$ROLE" = worker ]; then sed -i '/kube-proxy\|coredns\|pause/!d' "$work/images"; fi
-          while read -r image; do
-            crictl inspecti "$image" >/dev/null 2>&1 || crictl pull "$image" >/dev/null
-          done <"$work/images"
+          if command -v crictl >/dev/null; then
+            while read -r image; do
+              crictl inspecti "$image" >/dev/null 2>&1 || crictl pull "$image" >/dev/null
+            done <"$work/images"
+            exit 0
+          fi
+          has_image() {
+            case $socket in
+            *crio*) podman image exists "$1" ;;
+            *) ctr --namespace k8s.io images list --quiet | grep --quiet --line-regexp --fixed-strings "$1" ;;
+            esac
+          }
+          printf '\n---\n%s\nkind: InitConfiguration\nnodeRegistration: {criSocket: "%s"}\n' \
+            "$(grep '^apiVersion:' "$work/cluster")" "$socket" >>"$work/target"
+          for image in $(cat "$work/images"); do
+            if has_image "$image" 2>/dev/null; then continue; fi
+            "$work/usr/bin/kubeadm" config images pull --config "$work/target"
+            break
+          done
         timeout: 30m
         retries: 2
 
@@ -176,24 +202,60 @@ stages:
               "--input ALLOW_GATES=yes" >&2
             exit 1
           fi
-          if [ "$UPGRADE_STEP" = back ] && ! grep --quiet -e --emulated-version= kube-apiserver.yaml; then
+          if [ "$UPGRADE_STEP" = back ] &&
+            ! grep --quiet -e --emulated-version= -e "image: .*:v${TARGET_VERSION#v}$" kube-apiserver.yaml; then
             echo "the API server of $NODE no longer behaves as the old version: there is no safe way back" >&2
             exit 1
           fi
 
-  # With this snapshot you can restore the cluster. If etcd runs on other machines, there is no static pod and nothing
-  # to do.
+  # With a snapshot you can restore the cluster. It is a step, so each minor of a plan gets a snapshot of the state just
+  # before it. A repeated step keeps the first one. If etcd runs on other machines, there is no static pod.
   - roles: [firstControlPlane]
     prepare:
-      - name: take an etcd snapshot
+      - name: reach etcd if it runs on this node
         run: |
-          test -e /etc/kubernetes/manifests/etcd.yaml || exit 0
+          manifest=/etc/kubernetes/manifests/etcd.yaml
+          test -e "$manifest" || exit 0
+          etcdctl() {
+            pki=/etc/kubernetes/pki/etcd
+            set -- etcdctl --endpoints "$(sed -n 's/.*- --listen-client-urls=\([^,]*\).*/\1/p' "$manifest")" \
+              --cacert "$pki/ca.crt" --cert "$pki/server.crt" --key "$pki/server.key" "$@"
+            if command -v crictl >/dev/null; then
+              crictl exec "$(crictl ps --name '^etcd$' --state Running --quiet | head -n 1)" "$@"
+            else
+              kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system exec "etcd-$NODE" -- "$@"
+            fi
+          }
           mkdir -p -m 700 "$SNAPSHOT_DIR"
-          crictl exec "$(crictl ps --name '^etcd$' --state Running --quiet | head -n 1)" etcdctl \
-            --endpoints https://127.0.0.1:2379 --cacert /etc/kubernetes/pki/etcd/ca.crt \
-            --cert /etc/kubernetes/pki/etcd/server.crt --key /etc/kubernetes/pki/etcd/server.key \
-            snapshot save /var/lib/etcd/evenkeel.db
-          mv /var/lib/etcd/evenkeel.db "$SNAPSHOT_DIR/etcd-$RUN_ID.db"
+          etcdctl endpoint health
+    steps:
+      - name: take an etcd snapshot if etcd runs on this node
+        run: |
+          manifest=/etc/kubernetes/manifests/etcd.yaml
+          if [ ! -e "$manifest" ]; then
+            echo "evenkeel-notice: no etcd snapshot was taken, because etcd does not run on $NODE"
+            exit 0
+          fi
+          etcdctl() {
+            pki=/etc/kubernetes/pki/etcd
+            set -- etcdctl --endpoints "$(sed -n 's/.*- --listen-client-urls=\([^,]*\).*/\1/p' "$manifest")" \
+              --cacert "$pki/ca.crt" --cert "$pki/server.crt" --key "$pki/server.key" "$@"
+            if command -v crictl >/dev/null; then
+              crictl exec "$(crictl ps --name '^etcd$' --state Running --quiet | head -n 1)" "$@"
+            else
+              kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system exec "etcd-$NODE" -- "$@"
+            fi
+          }
+          snapshot=$SNAPSHOT_DIR/etcd-$RUN_ID-before-v${TARGET_VERSION#v}.db
+          if [ ! -e "$snapshot" ]; then
+            # The pod of etcd shares only its data folder with the node.
+            saved=$(sed -n 's/.*- --data-dir=//p' "$manifest")/evenkeel.db
+            etcdctl snapshot save "$saved"
+            mkdir -p -m 700 "$SNAPSHOT_DIR"
+            mv "$saved" "$snapshot.part"
+            mv "$snapshot.part" "$snapshot"
+          fi
+          echo "evenkeel-notice: the etcd snapshot is $snapshot"
         timeout: 10m
 
   - roles: [firstControlPlane, controlPlane, worker]
@@ -203,8 +265,12 @@ stages:
 
       # apt and dnf use no other source than these files. Many repositories exclude the packages of Kubernetes, so that
       # no normal update installs them.
+      #
+      # apt ends the hold of a package that it changes, so the step sets the holds again, also after a failure. The file
+      # `holds` keeps them if the step is killed.
       - name: install kubeadm
         check: |
+          test ! -e /var/lib/evenkeel/holds
           test "$(kubeadm version --output short)" = "v${TARGET_VERSION#v}"
         run: |
           cd /var/lib/evenkeel/checked
@@ -220,6 +286,16 @@ stages:
               done
               printf '%s\n' "$text"
             }
+            hold_again() {
+              for package in $(sort -u /var/lib/evenkeel/holds); do
+                apt-mark showhold | grep --quiet --line-regexp --fixed-strings "$package" || apt-mark hold "$package"
+              done
+              rm /var/lib/evenkeel/holds
+            }
+            mkdir -p /var/lib/evenkeel
+            apt-mark showhold >>/var/lib/evenkeel/holds
+            trap hold_again EXIT
+            trap 'exit 143' TERM
             if [ -n "$UPGRADE_STEP" ]; then set -- --allow-downgrades "$@"; fi
             apt install --allow-change-held-packages \
               --option Dir::Etc::SourceList=/dev/null --option Dir::Etc::SourceParts=/dev/null "$@"
@@ -229,12 +305,16 @@ stages:
         verify: |
           test "$(kubeadm version --output short)" = "v${TARGET_VERSION#v}"
 
-  - roles: [firstControlPlane]
+  - roles: [firstControlPlane, controlPlane]
     steps:
       # The API server, the controller manager and the scheduler must behave alike. kubeadm reads their flags from here.
+      # Only a trial has --emulated-version. Every other upgrade removes it, or the new version would stay switched off.
       - name: say how the control plane behaves
         check: |
-          test -z "$UPGRADE_STEP"
+          test "$UPGRADE_STEP" != trial
+          settings=$(kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system get configmap \
+            kubeadm-config --output 'jsonpath={.data.ClusterConfiguration}')
+          case $settings in *emulated-version*) exit 1 ;; esac
         run: |
           work=$(mktemp -d)
           trap 'rm -rf "$work"' EXIT
@@ -248,33 +328,90 @@ stages:
           }
           minor=
           if [ "$UPGRADE_STEP" = trial ]; then minor=$(echo "${FROM_VERSION#v}" | cut -d . -f 1,2); fi
-          if [ "$UPGRADE_STEP" = back ]; then minor=$(echo "${TARGET_VERSION#v}" | cut -d . -f 1,2); fi
           awk -v minor="$minor" '
-            /^  - name: emulated-version$/ { skip = 1; next }
-            skip { skip = 0; next }
-            function entry() { print "  - name: emulated-version"; print "    value: \"" minor "\"" }
-            wanted && !/^  extraArgs:/ { print "  extraArgs:"; entry() }
-            wanted && /^  extraArgs:/ { print "  extraArgs:"; entry(); wanted = 0; next }
-            { wanted = 0 }
+            function add() {
+              print "  extraArgs:"; print "  - name: emulated-version"; print "    value: \"" minor "\""
+              wanted = 0
+            }
+            /^  - name: emulated-version$/ { getline; next }
+            wanted && /^  extraArgs:/ { add(); next }
+            wanted && /^[^ ]/ { add() }
             minor != "" && /^(apiServer|controllerManager|scheduler):/ { sub(/ *\{\}$/, ""); wanted = 1 }
             { print }
-            END { if (wanted) { print "  extraArgs:"; entry() } }
+            END { if (wanted) add() }
           ' "$work/old" >"$work/ClusterConfiguration"
+          if [ -z "$minor" ] && grep --quiet '^[^#]*emulated-version' "$work/ClusterConfiguration"; then
+            echo "cannot remove emulated-version from the ConfigMap kubeadm-config: remove it with kubectl edit" >&2
+            exit 1
+          fi
           kubectl --namespace kube-system create configmap kubeadm-config --dry-run=client --output yaml \
             --from-file "$work/ClusterConfiguration" | kubectl replace --filename - >/dev/null
+          if [ -z "$UPGRADE_STEP" ]; then
+            echo "evenkeel-notice: --emulated-version was removed from the ConfigMap kubeadm-config"
+          fi
 
+  - roles: [firstControlPlane]
+    steps:
       # etcd, the API server, the controllers and the cluster's settings. kubeadm changes the API server early, and much
       # after it. So only the mark says that it has ended well; it may be repeated without harm. A trial leaves etcd,
-      # DNS and kube-proxy as they are: they would not find back.
+      # DNS and kube-proxy as they are, because they cannot be downgraded.
+      #
+      # While kubeadm replaces the node's etcd, the node's API server keeps its connections and answers nothing, so the
+      # kubelets that use it turn NotReady. `move_clients` ends it gracefully first, so its clients connect to the
+      # other API servers. See "Considerations when upgrading etcd" in the kubeadm upgrade guide. A second SIGTERM ends
+      # the watches that are left. The only API server of a cluster keeps running: its clients have no other one.
+      #
+      # A trial keeps the old kubelet and must allow the old kubeadm, so it keeps the kubelet's flags. kubeadm 1.34 also
+      # removes the annotation with the CRI socket, which kubeadm 1.33 needs.
       - name: upgrade the control plane
         check: &upgraded |
           test "$(cat /var/lib/evenkeel/upgraded 2>/dev/null)" = "$RUN_ID $TARGET_VERSION $UPGRADE_STEP"
           kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /readyz >/dev/null
-        run: |
-          case $UPGRADE_STEP in
-          trial | back) set -- --etcd-upgrade=false --skip-phases=addon ;;
+        run: &upgrade |
+          admin() { kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout 10s "$@"; }
+          move_clients() {
+            manifest=/etc/kubernetes/manifests/kube-apiserver.yaml
+            others=$(admin --namespace kube-system get pods --selector component=kube-apiserver \
+              --field-selector "spec.nodeName!=$NODE,status.phase=Running" --output name)
+            [ -n "$others" ] || return 0
+            address=$(sed -n 's/.*- \(--advertise-address=.*\)/\1/p' "$manifest")
+            for process in $(grep -l -s -x kube-apiserver /proc/[0-9]*/comm | cut -d / -f 3); do
+              grep -q -s -z -x -F -e "$address" "/proc/$process/cmdline" || continue
+              echo "ending the API server before etcd is replaced"
+              kill -TERM "$process"
+              for second in $(seq 20); do [ ! -e "/proc/$process" ] || sleep 1; done
+              kill -TERM "$process" 2>/dev/null || [ ! -e "/proc/$process" ]
+            done
+            host=$(sed -n 's/^ *host: //p' "$manifest" | head -n 1 | tr -d "\"'")
+            case $host in *:*) host="[$host]" ;; esac
+            server=https://$host:$(sed -n 's/.*- --secure-port=//p' "$manifest")
+            end=$(($(date +%s) + 300))
+            until answer=$(admin --server "$server" --tls-server-name kubernetes get --raw /readyz 2>&1); do
+              if [ "$(date +%s)" -ge "$end" ]; then echo "the API server did not start again: $answer" >&2; exit 1; fi
+              sleep 1
+            done
+          }
+          if [ "$ROLE" = firstControlPlane ]; then set -- apply --yes "v${TARGET_VERSION#v}"; else set -- node; fi
+          case "$UPGRADE_STEP ${TARGET_VERSION#v}" in
+          "back 1.33."*)
+            socket=$(cd /var/lib/kubelet && cat kubeadm-flags.env instance-config.yaml config.yaml 2>/dev/null |
+              sed -n -e 's/.*--container-runtime-endpoint[= ]\([^ "]*\).*/\1/p' \
+                -e 's/^containerRuntimeEndpoint: *"*\([^"][^"]*\)"*$/\1/p' | grep / | head -n 1)
+            admin annotate --overwrite node "$NODE" \
+              "kubeadm.alpha.kubernetes.io/cri-socket=${socket:-unix:///var/run/containerd/containerd.sock}" ;;
           esac
-          kubeadm upgrade apply --yes "v${TARGET_VERSION#v}" "$@"
+          case $UPGRADE_STEP in
+          trial | back)
+            flags=/var/lib/kubelet/kubeadm-flags.env kept=/var/lib/evenkeel/kubeadm-flags-$RUN_ID.env
+            if [ -e "$flags" ] && [ ! -e "$kept" ]; then cp -p "$flags" "$kept.part" && mv "$kept.part" "$kept"; fi
+            code=0
+            kubeadm upgrade "$@" --etcd-upgrade=false --skip-phases=addon || code=$?
+            if [ -e "$kept" ]; then cat "$kept" >"$flags" && rm "$kept"; fi
+            [ "$code" = 0 ] || exit "$code" ;;
+          *)
+            if [ -e /etc/kubernetes/manifests/etcd.yaml ]; then move_clients; fi
+            kubeadm upgrade "$@" ;;
+          esac
           echo "$RUN_ID $TARGET_VERSION $UPGRADE_STEP" >/var/lib/evenkeel/upgraded
         verify: &ready |
           kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /readyz >/dev/null
@@ -286,12 +423,7 @@ stages:
     steps:
       - name: upgrade the control plane's pods
         check: *upgraded
-        run: |
-          case $UPGRADE_STEP in
-          trial | back) set -- --etcd-upgrade=false --skip-phases=addon ;;
-          esac
-          kubeadm upgrade node "$@"
-          echo "$RUN_ID $TARGET_VERSION $UPGRADE_STEP" >/var/lib/evenkeel/upgraded
+        run: *upgrade
         verify: *ready
         timeout: 20m
 
@@ -308,6 +440,7 @@ stages:
       - name: install kubelet and kubectl
         check: |
           case $UPGRADE_STEP in trial | back) exit 0 ;; esac
+          test ! -e /var/lib/evenkeel/holds
           test "$(kubelet --version)" = "Kubernetes v${TARGET_VERSION#v}"
         run: |
           cd /var/lib/evenkeel/checked
@@ -323,14 +456,30 @@ stages:
               done
               printf '%s\n' "$text"
             }
+            hold_again() {
+              for package in $(sort -u /var/lib/evenkeel/holds); do
+                apt-mark showhold | grep --quiet --line-regexp --fixed-strings "$package" || apt-mark hold "$package"
+              done
+              rm /var/lib/evenkeel/holds
+            }
+            mkdir -p /var/lib/evenkeel
+            apt-mark showhold >>/var/lib/evenkeel/holds
+            trap hold_again EXIT
+            trap 'exit 143' TERM
             if [ -n "$EXTRA" ]; then set -- "$@" "./$EXTRA"; fi
             apt install --allow-change-held-packages \
+              --option Dpkg::Options::=--force-confdef --option Dpkg::Options::=--force-confold \
               --option Dir::Etc::SourceList=/dev/null --option Dir::Etc::SourceParts=/dev/null "$@"
-            apt-mark hold kubeadm kubelet kubectl
+            find /etc -name '*.dpkg-dist' -o -name '*.ucf-dist' |
+              sed 's/.*/evenkeel-notice: & is a new configuration file that is not in use: compare it with yours/'
           else
             set -- ./kubelet-"${TARGET_VERSION#v}"-*.rpm ./kubectl-"${TARGET_VERSION#v}"-*.rpm
             if [ -n "$EXTRA" ]; then set -- "$@" "./$EXTRA"; fi
             dnf install --assumeyes --disablerepo='*' --disableexcludes=all "$@"
+            find /etc -name '*.rpmnew' |
+              sed 's/.*/evenkeel-notice: & is a new configuration file that is not in use: compare it with yours/'
+            find /etc -name '*.rpmsave' |
+              sed 's/.*/evenkeel-notice: & is your configuration file, which a package has replaced: compare them/'
           fi
         verify: |
           test "$(kubelet --version)" = "Kubernetes v${TARGET_VERSION#v}"

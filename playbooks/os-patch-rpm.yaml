@@ -55,6 +55,10 @@ steps:
     run: |
       set -- ${RELEASE:+"--releasever=$RELEASE"}
       dnf "$@" --assumeyes upgrade
+      find /etc -name '*.rpmnew' |
+        sed 's/.*/evenkeel-notice: & is a new configuration file that is not in use: compare it with yours/'
+      find /etc -name '*.rpmsave' |
+        sed 's/.*/evenkeel-notice: & is your configuration file, which a package has replaced: compare them/'
     timeout: 30m
 
   - name: reboot

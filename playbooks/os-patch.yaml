@@ -72,6 +72,8 @@ steps:
       }
       apt upgrade --with-new-pkgs \
         --option Dpkg::Options::=--force-confdef --option Dpkg::Options::=--force-confold
+      find /etc -name '*.dpkg-dist' -o -name '*.ucf-dist' |
+        sed 's/.*/evenkeel-notice: & is a new configuration file that is not in use: compare it with yours/'
     verify: |
       test -z "$(dpkg --audit)"
     undo: |

@@ -90,6 +90,8 @@ steps:
       apt install --only-upgrade \
         --option Dir::Etc::SourceList=/dev/null --option Dir::Etc::SourceParts=/dev/null \
         --option Dpkg::Options::=--force-confdef --option Dpkg::Options::=--force-confold "$@"
+      find /etc -name '*.dpkg-dist' -o -name '*.ucf-dist' |
+        sed 's/.*/evenkeel-notice: & is a new configuration file that is not in use: compare it with yours/'
     verify: |
       test -z "$(dpkg --audit)"
     timeout: 20m

@@ -26,6 +26,12 @@ enum KubeadmNode {
                 echo "$(sed -n 's/^  imageRepository: //p' "$5")/coredns:v1.12.0"
                 exit 0
             fi
+            if test "$1 $2 $3 $4" = "config images pull --config"; then
+                echo "kubeadm pulls $(sed -n 's/^kubernetesVersion: //p; s/.*criSocket: "\\(.*\\)".*/\\1/p' "$5" | xargs)" \\
+                    >>/var/log/calls
+                test ! -e /fail/pull
+                exit
+            fi
             echo "kubeadm $*" >>/var/log/calls
             test ! -e "/fail/kubeadm-$2" || { echo "kubeadm: told to fail" >&2; exit 1; }
             manifest=/etc/kubernetes/manifests/kube-apiserver.yaml
@@ -46,6 +52,8 @@ enum KubeadmNode {
         *"get configmap"*)
             printf '%s\\n' "apiVersion: kubeadm.k8s.io/v1beta4" dns: "  imageRepository: mirror/dns" \\
                 "imageRepository: mirror" "kind: ClusterConfiguration" "kubernetesVersion: v1.35.4" ;;
+        *"get pods --selector component=kube-apiserver"*) cat /var/lib/other-api-servers ;;
+        *"exec etcd-node-1 -- etcdctl"*) shift 7; "$@" ;;
         *"get --raw /readyz"*) test ! -e /fail/kubectl-readyz || exit 1 ;;
         esac
         """

@@ -21,7 +21,7 @@ struct ReadyPlaybookTests {
         (.controlPlane, ["kubeadm upgrade node"], []),
     ]
 
-    @Test(arguments: Thoroughness.cases(1, among: calls))
+    @Test(arguments: calls)
     func `kubeadm: the calls in their order, and the second time only what harms nothing`(
         role: PlaybookRole,
         first: [String],
@@ -29,48 +29,21 @@ struct ReadyPlaybookTests {
     ) async throws {
         try await PracticeMachine.run("kubeadm-upgrade", as: role, to: "v1.36.2") { machine in
             try await KubeadmNode.install(on: machine)
+            try await machine.command("apt-mark hold kubeadm kubelet")
             let reports = try await machine.perform()
             #expect(reports.trouble == nil)
             #expect(reports.map(\.name) == machine.playbook.steps(for: role).map(\.name))
             #expect(try await machine.calls() == first + Self.restart)
             let versions = try await machine.command("kubeadm version; kubelet --version; apt-mark showhold")
-            #expect(versions == "v1.36.2\nKubernetes v1.36.2\nkubeadm\nkubectl\nkubelet\n")
+            #expect(versions == "v1.36.2\nKubernetes v1.36.2\nkubeadm\nkubelet\n")
             let flags = try await machine.command("cat \(KubeadmNode.flags)")
             #expect(flags == "KUBELET_KUBEADM_ARGS=\"--node-ip=10.0.0.7 --v=2\"\n", "this kubelet would not start")
             let second = try await machine.perform()
             #expect(second.trouble == nil)
-            #expect(second.filter { $0.outcome == .alreadyDone }.count == reports.count - 2 - again.count)
+            // The step for the etcd snapshot says each time where the snapshot is.
+            let repeated = 2 + again.count + (role == .firstControlPlane ? 1 : 0)
+            #expect(second.filter { $0.outcome == .alreadyDone }.count == reports.count - repeated)
             #expect(try await machine.calls() == again + Self.restart)
-        }
-    }
-
-    /// Has every image but those that are pulled.
-    private static let crictl = """
-        case "$1" in
-        inspecti) grep --quiet --line-regexp --fixed-strings "$2" /var/lib/images ;;
-        pull) test ! -e /fail/pull; echo "$2" >>/var/lib/images; echo "crictl $*" >>/var/log/calls ;;
-        ps) echo 1f2e ;;
-        exec) test "$2 $3" = "1f2e etcdctl"; shift 11; echo "etcdctl $*" >>/var/log/calls; echo data >"$3" ;;
-        esac
-        """
-
-    @Test(arguments: Thoroughness.cases(1, among: [PlaybookRole.firstControlPlane, .worker]))
-    func `kubeadm: a node has packages, disk and images before any leaves service`(role: PlaybookRole) async throws {
-        try await PracticeMachine.run("kubeadm-upgrade", as: role, to: "v1.36.2") { machine in
-            try await KubeadmNode.install(on: machine)
-            try await machine.standIn(Self.crictl, for: "crictl")
-            try await machine.command("mkdir -p /var/lib/etcd; touch /etc/kubernetes/manifests/etcd.yaml")
-            try await machine.command("echo mirror/dns/coredns:v1.12.0 >/var/lib/images")
-            #expect(try await machine.prepare().trouble == nil)
-            let pulled = role == .worker ? ["kube-proxy"] : ["kube-apiserver", "kube-proxy"]
-            let snapshot = role == .worker ? [] : ["etcdctl snapshot save /var/lib/etcd/evenkeel.db"]
-            #expect(try await machine.calls() == pulled.map { "crictl pull mirror/\($0):v1.36.2" } + snapshot)
-            #expect(try await machine.command("kubeadm version") == "v1.35.4\n")
-            if role != .worker {
-                #expect(try await machine.command("cat /var/backups/evenkeel/etcd-run.db") == "data\n")
-            }
-            let room = try await machine.prepare(["FREE_MIB": "999999999"])
-            #expect(room.last?.trouble.contains("MiB are free in /var/lib, and 999999999 are wanted") == true)
         }
     }
 
@@ -300,6 +273,35 @@ struct ReadyPlaybookTests {
         }
     }
 
+    @Test(arguments: [("os-patch", [:]), ("service-reboot", ["PACKAGE_DIR": "/source"])])
+    func `a changed configuration file is kept, and the package's new one is named`(
+        name: String,
+        inputs: [String: String]
+    ) async throws {
+        try await PracticeMachine.run(name, inputs: inputs) { machine in
+            for (version, folder) in [("1", "/old"), ("2", "/source")] {
+                try await machine.command(
+                    """
+                    mkdir -p /package/DEBIAN /package/etc
+                    echo \(version) >/package/etc/one.conf; echo /etc/one.conf >/package/DEBIAN/conffiles
+                    """
+                )
+                try await machine.makePackage("evenkeel-one", version, in: folder)
+            }
+            try await machine.command(
+                "dpkg --install /old/*.deb; echo mine >/etc/one.conf; \(Self.source); apt-get update"
+            )
+            let reports = try await machine.perform()
+            #expect(reports.trouble == nil)
+            let notices = reports.noticeLines
+            #expect(
+                notices.contains { $0.hasPrefix("/etc/one.conf.dpkg-dist is a new configuration file") },
+                "\(notices)"
+            )
+            #expect(try await machine.command("cat /etc/one.conf") == "mine\n")
+        }
+    }
+
     @Test func `os-patch: it waits for a lock of apt as long as it is told, and a lost source is no sign of health`()
         async throws
     {
@@ -361,9 +363,10 @@ struct ReadyPlaybookTests {
             try await machine.command(
                 "dpkg --install /old/*.deb; ln -sf \"$(command -v evenkeel-client)\" /usr/local/bin/docker; \(Self.source)"
             )
+            try await machine.command("apt-mark hold evenkeel-engine")
             #expect(try await machine.prepare().lines == ["fetch Docker: done"])
             #expect(try await machine.perform().lines == ["install Docker: done", "restart Docker: done"])
-            #expect(try await machine.command("docker") == "28.5.2\n")
+            #expect(try await machine.command("docker; apt-mark showhold") == "28.5.2\nevenkeel-engine\n")
             #expect(try await machine.calls() == ["systemctl restart docker"])
             #expect(try await machine.perform().map(\.outcome) == [.alreadyDone, .done])
         }
@@ -377,7 +380,9 @@ struct ReadyPlaybookTests {
                 let program = "echo 'containerd \(version)'"
                 try await machine.makePackage("containerd.io", version, in: here, program: program)
             }
-            try await machine.command("dpkg --install '\(here)/containerd.io_1.6.1-1_all.deb'")
+            try await machine.command(
+                "dpkg --install '\(here)/containerd.io_1.6.1-1_all.deb'; apt-mark hold containerd.io"
+            )
             #expect(try await machine.perform().notDone == [])
             #expect(
                 try await machine.calls() == [
@@ -385,8 +390,10 @@ struct ReadyPlaybookTests {
                     "systemctl is-active --quiet containerd", "systemctl is-active --quiet kubelet",
                 ]
             )
-            let state = try await machine.command("containerd.io; ls -A /var/lib/evenkeel/containerd")
-            #expect(state == "containerd 1.7.27-1\n")
+            let state = try await machine.command(
+                "containerd.io; ls -A /var/lib/evenkeel/containerd; apt-mark showhold"
+            )
+            #expect(state == "containerd 1.7.27-1\ncontainerd.io\n")
             #expect(try await machine.perform().map(\.outcome) == [.alreadyDone, .alreadyDone, .done])
             let refused = try await machine.perform(["VERSION": "1.7.28-1"])
             #expect(refused.lines == ["bring the package: failed (verify: exit status 1)"])

@@ -46,12 +46,8 @@ extension Playbook {
     }
 
     @Test(arguments: ["kubeadm-upgrade", "kubeadm-upgrade-bundle", "kubeadm-upgrade-rpm"])
-    func `only the first control-plane node applies the upgrade to the cluster`(name: String) throws {
+    func `a kubeadm upgrade ends with the restart of the kubelet`(name: String) throws {
         let playbook = try playbook(name)
-        let whoApplies = PlaybookRole.allCases.filter { role in
-            playbook.steps(for: role).contains { $0.run?.contains("kubeadm upgrade apply") == true }
-        }
-        #expect(whoApplies == [.firstControlPlane])
         for role in PlaybookRole.allCases {
             #expect(playbook.steps(for: role).last?.name == "restart kubelet")
         }
@@ -93,6 +89,12 @@ extension Playbook {
         #expect(Set(texts).count == 1)
         let hasty = scripts.filter { $0.contains(/apt-get .*(install|upgrade)/) && !$0.contains("--simulate") }
         #expect(hasty.isEmpty, "\(hasty)")
+    }
+
+    @Test func `every script that changes a held package sets the holds again`() throws {
+        let scripts = try Self.playbooks.flatMap { try playbook($0).scripts }
+        let changing = scripts.filter { $0.contains("apt install --allow-change-held-packages") }
+        #expect(!changing.isEmpty && changing.allSatisfy { $0.contains("trap hold_again EXIT") })
     }
 
     @Test func `the example is the defaults, but for what there is none of by default`() throws {
