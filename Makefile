@@ -21,10 +21,10 @@ SOURCES := Package.swift Sources Tests
 # What a release holds itself instead of asking the machine for it; the linker takes an archive where it sees no more.
 ARCHIVES := ssh2 sqlite3 ssl crypto z stdc++
 
-.PHONY: help setup build demo test smoke conformance deflake mutations soak bench release packages format lint
+.PHONY: help setup build demo test smoke e2e conformance deflake mutations soak bench release packages format lint
 
 help: ## Show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup: ## Install the Debian packages that building and testing need
 	@Tests/Lab/debian-packages.sh $(PACKAGES)
@@ -98,6 +98,13 @@ smoke: setup ## Run the demo, a campaign on a real Kubernetes control plane, and
 	fi; } & \
 	timeout 900 Tests/Lab/control-plane.sh run --nodes 8 --workloads Tests/Lab/workloads.json -- \
 	  swift test --skip-build --filter "Conformance/(CampaignTests|KillTests|ColleagueTests)" && wait $$!
+
+# Which cases of Tests/Lab/kubeadm/cases.py; all of them where none is named.
+CASES ?=
+e2e: ## Upgrade, patch and break real kubeadm clusters; needs root and micromamba. CASES="upgrade rollback" runs some
+	@Tests/Lab/kubeadm/lab.sh check
+	@Tests/Lab/debian-packages.sh python3:python3
+	@Tests/Lab/kubeadm/e2e.py $(CASES)
 
 # How many runs, each with kills of its own, and how many random campaigns on the real control plane, from which seed on.
 EVENKEEL_SOAK ?= 20

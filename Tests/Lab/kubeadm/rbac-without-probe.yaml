@@ -1,0 +1,135 @@
+# The rights of docs/rbac.yaml at commit 1260579e, before the probe pod. Installations that still have them must keep
+# working, so this file never changes.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: evenkeel
+rules:
+# To make a plan, and to follow a run.
+- apiGroups: [""]
+  resources: [nodes, pods, namespaces, persistentvolumeclaims, persistentvolumes, replicationcontrollers]
+  verbs: [get, list, watch]
+- apiGroups: [apps]
+  resources: [deployments, replicasets, statefulsets, daemonsets, controllerrevisions]
+  verbs: [list, watch]
+- apiGroups: [batch]
+  resources: [jobs]
+  verbs: [list, watch]
+- apiGroups: [policy]
+  resources: [poddisruptionbudgets]
+  verbs: [list, watch]
+- apiGroups: [storage.k8s.io]
+  resources: [storageclasses, csinodes]
+  verbs: [list, watch]
+# Optional: to know which single pods serve together, to find exceeded quotas, and to warn you of webhooks with a single pod.
+- apiGroups: [""]
+  resources: [services, resourcequotas]
+  verbs: [list]
+- apiGroups: [admissionregistration.k8s.io]
+  resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
+  verbs: [list]
+# Optional: to know which nodes have room for ephemeral volumes, and which `ReadWriteOnce` volumes pods on several nodes can share.
+- apiGroups: [storage.k8s.io]
+  resources: [csidrivers, csistoragecapacities]
+  verbs: [list]
+# Optional: to know what a VerticalPodAutoscaler gives the next pod, and which workloads an autoscaler scales.
+- apiGroups: [autoscaling.k8s.io]
+  resources: [verticalpodautoscalers]
+  verbs: [list]
+- apiGroups: [autoscaling]
+  resources: [horizontalpodautoscalers]
+  verbs: [list]
+# Optional: if your pods claim devices (ResourceClaims).
+- apiGroups: [resource.k8s.io]
+  resources: [resourceclaims, resourceclaimtemplates, resourceslices, deviceclasses]
+  verbs: [list, watch]
+# Optional: for `evenkeel doctor`, and for warnings about removed APIs. Without it, both say that they could not check.
+- nonResourceURLs: [/readyz, /livez, /metrics]
+  verbs: [get]
+# To cordon nodes, steer pods and evict them.
+- apiGroups: [""]
+  resources: [nodes]
+  verbs: [patch]
+- apiGroups: [""]
+  resources: [pods/eviction]
+  verbs: [create]
+# Optional: for Events on nodes and workloads, which `kubectl describe` shows.
+- apiGroups: [""]
+  resources: [events]
+  verbs: [create]
+# Optional: for the conditions of nodes in maintenance, from Kubernetes 1.37 on.
+- apiGroups: [""]
+  resources: [nodes/status]
+  verbs: [patch]
+# Optional: for waivers that evict a pod in spite of its PodDisruptionBudget. Without it, such a pod stays.
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [delete]
+# Optional: for `plan replace --delete-node` and `drain --powered-off NODE --delete-node`. Delete it if Evenkeel must not
+# delete nodes.
+- apiGroups: [""]
+  resources: [nodes]
+  verbs: [delete]
+- apiGroups: [storage.k8s.io]
+  resources: [volumeattachments]
+  verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: evenkeel
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: evenkeel
+subjects:
+- apiGroup: rbac.authorization.k8s.io
+  kind: User
+  name: evenkeel
+---
+# The Lease that only one run can hold. Also read: which node leads the control plane.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: evenkeel
+  namespace: kube-system
+rules:
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [list, watch, create]
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [evenkeel]
+  verbs: [get, update]
+# Optional: the state of a run, so that another machine can take over. Without it, only this machine can resume.
+- apiGroups: [""]
+  resources: [configmaps]
+  verbs: [create]
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [evenkeel-campaign]
+  verbs: [get, update]
+# Optional, for `evenkeel plan upgrade`: the configuration of kubeadm, kubelet and kube-proxy, as kubeadm keeps it.
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [kubeadm-config, kubelet-config, kube-proxy]
+  verbs: [get]
+# Optional, for `--delete-node` and `evenkeel copy-node-metadata`: the labels, taints and annotations of deleted nodes.
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [evenkeel-nodes]
+  verbs: [get, update]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: evenkeel
+  namespace: kube-system
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: evenkeel
+subjects:
+- apiGroup: rbac.authorization.k8s.io
+  kind: User
+  name: evenkeel
