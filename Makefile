@@ -18,6 +18,9 @@ THOROUGH := 'ExecutionTests|LiveClusterTests|ECSTests' 'Planner(Rule|Property)Te
   'PeriodBorderTests|Processes/(AgentKill|ECSRun|Drain|Kill|Disk|Operations|WayBackRun|OthersAtWorkRun|SameWay|Stage|Run|Secret|TakeOverRun|ThroughNode)Tests' \
   'EvenkeelCommandsTests.(BadInput|Demo|PageCommand)Tests|KubernetesTests.(TakenSnapshot|SnapshotForm|LivePicture)Tests'
 SOURCES := Package.swift Sources Tests
+# The scripts that `make lint` checks.
+SHELL_SCRIPTS := .ci/run Tests/Lab/kubernetes-programs.sh $(wildcard Tests/Lab/kubeadm/*.sh)
+PYTHON_SCRIPTS := Tests/Lab/parts/simulated-kubelet.py $(wildcard Tests/Lab/kubeadm/*.py)
 # What a release holds itself instead of asking the machine for it; the linker takes an archive where it sees no more.
 ARCHIVES := ssh2 sqlite3 ssl crypto z stdc++
 
@@ -160,3 +163,7 @@ format: ## Bring the code into the project's form
 
 lint: ## Check the code's form
 	swift format lint --strict -r $(SOURCES)
+	@Tests/Lab/debian-packages.sh shellcheck:shellcheck mypy:mypy pyflakes3:pyflakes3
+	shellcheck --external-sources --source-path=SCRIPTDIR $(SHELL_SCRIPTS)
+	pyflakes3 $(PYTHON_SCRIPTS)
+	mypy --strict --cache-dir .build/mypy $(PYTHON_SCRIPTS)
