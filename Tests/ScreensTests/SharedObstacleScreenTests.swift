@@ -38,6 +38,7 @@ struct SharedObstacleScreenTests {
             for name in Self.servers { cluster.memberVersions[name] = Version("3.5.21") }
         }
         #expect(text.ranges(of: "etcd v3.5.21").count == 1, "\(text)")
+        #expect(text.contains("blocks cp-1, cp-2, cp-3, w-1, w-2, w-3"), "\(text)")
         #expect(text.ranges(of: "--waive").count == 1, "\(text)")
         #expect(text.contains("--waive \"version-note members-older-than-3.5.26 until"), "\(text)")
         #expect(text.contains("That frees 6 nodes") && !text.contains("…"), "\(text)")

@@ -101,29 +101,29 @@ struct ObstacleList {
         let shown = style.isVerbose ? causes.count : Self.most
         var lines = [padded("FIX THIS, what frees most nodes first", to: width, columns)]
         for cause in causes.prefix(shown) {
-            let (cause, blocks, freed) = (cause.group, cause.blocked.count, cause.freed.count)
+            let (cause, blocks, freed) = (cause.group, cause.blocked, cause.freed.count)
             let heads = TextWrap.lines(
                 "\(cause.headline(in: terms)) [\(cause.first.rule.rawValue)]",
                 width: width,
                 rest: "    "
             )
-            let numbers = columns.isEmpty ? "" : right(blocks, 8) + right(freed, 13)
+            let numbers = columns.isEmpty ? "" : right(blocks.count, 8) + right(freed, 13)
             let head = TextStyle.bold.apply(to: heads[0], color: style.usesColor)
             lines.append(head + padded(heads[0], to: width, numbers).dropFirst(heads[0].count))
             lines += heads.dropFirst()
-            lines += details(of: cause, style)
+            lines += details(of: cause, blocking: blocks, style)
         }
         if causes.count > shown { lines.append("and \(causes.count - shown) more causes: see them with --verbose") }
         return lines + waiver(style)
     }
 
-    private func details(of cause: FindingGroup, _ style: ScreenStyle) -> [String] {
+    private func details(of cause: FindingGroup, blocking blocked: Set<String>, _ style: ScreenStyle) -> [String] {
         let indent = "    "
         if cause.hasReasons {
             return reasons(of: cause, style) + FixText(cause.fix, style).lines(style, indent: indent)
         }
         let isOne = cause.subjects.count == 1
-        let nodes = cause.nodes.sorted()
+        let nodes = blocked.sorted()
         // The headline names a single one already.
         let isTold = nodes.count == 1 && cause.first.problem.mentions(nodes[0])
         let names = isOne ? (isTold ? [] : nodes) : cause.places(namingEachNode: style.isVerbose)
