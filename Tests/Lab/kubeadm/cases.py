@@ -206,6 +206,26 @@ def replace_control_plane(cluster: Cluster, evenkeel: Evenkeel) -> str:
     return request_count(seen)
 
 
+def etcd_fix(cluster: Cluster, evenkeel: Evenkeel) -> str:
+    """doctor and plan agree on the old etcd, and the command that plan prints removes the obstacle."""
+
+    def has_new_etcd() -> bool:
+        query = ("get", "pod", "etcd-cp-1", "-n", "kube-system", "-o", "jsonpath={.spec.containers[0].image}")
+        return cluster.attempt("kubectl", "--request-timeout=3s", *query).stdout.endswith(":3.5.26-0")
+
+    expect_equal("exit code of doctor", evenkeel.attempt("doctor")[0], 1)
+    code, output = evenkeel.attempt("plan", "upgrade", "--to", NEW)
+    expect_equal("exit code of plan", code, 3)
+    commands = {line.strip() for line in output.splitlines() if line.strip().startswith("sudo ")}
+    expect(len(commands) == 1, f"the plan must print one command, and has printed: {commands}")
+    cluster.ssh("cp-1", commands.pop())
+    wait_until("etcd has the new image", has_new_etcd, 300)
+    cluster.wait_until_healthy()
+    evenkeel.succeed("doctor")
+    evenkeel.plan("upgrade", "--to", NEW, playbook="kubeadm-upgrade")
+    return "after the printed command, doctor and plan accept the cluster without a waiver"
+
+
 @dataclass(frozen=True)
 class Damage:
     # A script that ends with 0 and leaves a node that cannot run pods.
@@ -281,4 +301,5 @@ CASES = [
         Case(f"broken-{name}-without-probe", SMALL, partial(broken_node, damage, "75s"), WITHOUT_PROBE)
         for name, damage in DAMAGES.items()
     ),
+    Case("etcd-fix", SMALL, etcd_fix),
 ]

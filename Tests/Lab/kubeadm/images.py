@@ -28,6 +28,8 @@ exec coredns -conf /dev/shm/Corefile
 """
 # The health check of kubeadm starts pause with -v, and waits for it to end.
 PAUSE = ["/bin/sh", "-c", "[ $0 != -v ] || exit 0; trap 'exit 0' TERM INT; while :; do sleep 86400 & wait $!; done"]
+# The sandbox image of the nodes' containerd, the workloads' image, and the etcd that Evenkeel asks for before 1.34.
+OTHER_IMAGES = ["registry.k8s.io/pause:3.10", "registry.k8s.io/lab/busybox:1", "registry.k8s.io/etcd:3.5.26-0"]
 BUSYBOX_COMMANDS = ["sh", "sleep", "cat", "sed", "httpd", "ls", "wget", "kill", "mkdir", "hostname", "true"]
 
 
@@ -117,7 +119,7 @@ def main(lab: Path, version: str, programs: Path) -> None:
     names = subprocess.check_output(
         [programs / "kubeadm", "config", "images", "list", "--kubernetes-version", version], text=True
     )
-    for name in [*names.split(), "registry.k8s.io/pause:3.10", "registry.k8s.io/lab/busybox:1"]:
+    for name in [*names.split(), *OTHER_IMAGES]:
         program = name.split("/")[-1].split(":")[0]
         files: dict[str, Path | bytes]
         if program == "etcd":
