@@ -14,7 +14,7 @@ extension Processes {
             }
             #expect(site.serviced == [broken])
             #expect(await site.cordoned() == [broken])
-            try await site.run("status", exits: nil).says(broken, "network plugin")
+            try await site.run("status", exits: nil).prints(broken, "plugin")
             return (broken, result)
         }
 
@@ -55,7 +55,7 @@ extension Processes {
             try await Site.planned(script: Site.waiting) { site in
                 try await site.whileStepWaits { _ in await site.setReady(Site.bystander, false) }
                     .says("\(Site.bystander): turned NotReady: container runtime network not ready")
-                    .says("NotReady outside their maintenance: \(Site.bystander)")
+                    .prints("NotReady outside their maintenance: \(Site.bystander)")
                 let periods = try await site.run("report --output json").json.at("nodesNotReady")
                 #expect(periods.array?.map { $0.at("node").string } == [Site.bystander])
             }

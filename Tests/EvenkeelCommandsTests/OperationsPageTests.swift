@@ -4,11 +4,14 @@ import Testing
 
 /// `docs/operations.md` and `docs/troubleshooting.md` promise that whatever they tell people to do has been tried.
 struct OperationsPageTests {
-    /// What takes a night, or a clock that jumps, is tried in virtual time.
+    /// Tests that have another name than their heading. What takes a night, or a clock that jumps, is tried in virtual time.
     private static let virtual = [
         "FAILED while being prepared: …": "a node that cannot be prepared does not hold the others up",
         "…, which the other nodes follow, …": "nothing goes on without the node that the others follow",
         "Ready, but not fit for work … after its service: …": "a node is back once its agents, devices and drivers are",
+        "no pod has started there … after its service": "the probe pod keeps the node cordoned",
+        "was uncordoned, but no pod has started there in …": "without the right to create pods, the first pod finds it",
+        "was back in service, and has not been Ready for …": "a maintained node that stays NotReady fails",
         "the maintenance window has closed: …":
             "nodes that are out stop after their step until the next window, where the policy says so",
         "the canary wave did not hold: …": "a canary that hurts a workload holds the next wave back",

@@ -56,6 +56,8 @@ enum Examples {
         .probeUnavailable(node: "w-1", reason: "no right"),
         .nodeNotReady(node: "w-1", message: "no status", inMaintenance: false),
         .nodeReadyAgain(node: "w-1"),
+        .stepNotice(node: "w-1", step: "kernel", text: "a file waits"),
+        .stepRetried(node: "w-1", step: "kernel", failedAttempt: 1, attempts: 3, reason: "exit 1"),
     ]
 
     static let effects: [Effect] = [

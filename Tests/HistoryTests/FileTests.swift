@@ -86,7 +86,7 @@ struct FileTests {
                    (SELECT json_extract(value, '$.node') FROM json_each(event)) AS named FROM events
             """
         let rows = try DatabaseQueue(path: site.file).read { try Row.fetchAll($0, sql: sql) }
-        #expect(rows.count == Examples.events.count && rows.count { $0["node"] as String? == "w-1" } == 15)
+        #expect(rows.count == Examples.events.count && rows.count { $0["node"] as String? == "w-1" } == 21)
         for row in rows {
             #expect(row["kind"] as String == row["key"] as String)
             #expect(row["node"] as String? == row["named"] as String?)

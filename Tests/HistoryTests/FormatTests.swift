@@ -56,6 +56,8 @@ struct FormatTests {
         #"{"probeUnavailable":{"node":"w-1","reason":"no right"}}"#,
         #"{"nodeNotReady":{"inMaintenance":false,"message":"no status","node":"w-1"}}"#,
         #"{"nodeReadyAgain":{"node":"w-1"}}"#,
+        #"{"stepNotice":{"node":"w-1","step":"kernel","text":"a file waits"}}"#,
+        #"{"stepRetried":{"attempts":3,"failedAttempt":1,"node":"w-1","reason":"exit 1","step":"kernel"}}"#,
     ]
 
     private static let effects = [

@@ -8,8 +8,8 @@ struct JournalTests {
     private let site = Site()
 
     @Test func `every kind of event comes back as it was, in the order it was written`() async throws {
-        // There are 29 cases: stepFinished stands there twice.
-        #expect(Set(Examples.events.map { event in "\(event)".prefix { $0 != "(" } }).count == 29)
+        // There are 35 cases: stepFinished stands there twice.
+        #expect(Set(Examples.events.map { event in "\(event)".prefix { $0 != "(" } }).count == 35)
         let journal = try await site.begun()
         // Falling times: the order is that of writing, not of the clock.
         let entries = Examples.events.enumerated().map { RecordedEvent(at: at(Int64(100 - $0)), event: $1) }
@@ -23,8 +23,8 @@ struct JournalTests {
         try await journal.record(.finished)
         let intents = try await journal.intents(of: "r-1")
         #expect(intents.map(\.effect) == Examples.effects && intents.allSatisfy { $0.at == at(1) })
-        #expect(intents.map(\.sequence) == Array(2...13))
-        #expect(try await journal.lastSequence(of: "r-1") == 14)
+        #expect(intents.map(\.sequence) == Array(2...14))
+        #expect(try await journal.lastSequence(of: "r-1") == 15)
     }
 
     @Test func `requests for evictions are read from the intents`() async throws {

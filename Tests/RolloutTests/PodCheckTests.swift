@@ -63,7 +63,8 @@ struct PodCheckTests {
 
     @Test func `no other node is invited while a probe pod is slow`() {
         var machine = maintained { $0.pace = .eager }
-        #expect(machine.look().invitations == [["b"]])
+        machine.handle(.uninvited)
+        #expect(machine.look(after: .seconds(5)).invitations == [["b"]])
         machine.handle(.probeWaits(node: "a", reason: "no bridge plugin"))
         machine.handle(.uninvited)
         #expect(machine.look(after: .seconds(31)).invitations.isEmpty)
