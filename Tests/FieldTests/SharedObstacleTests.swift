@@ -22,7 +22,7 @@ struct SharedObstacleTests {
             Case("old members of etcd are one obstacle, and one waiver frees all nodes: from \(present)")
                 .given(cluster(at: present)).upgrade(to: "1.34.3").takes([])
                 .finds(times: 1) { $0.severity == .obstacle && $0.rule != .controlPlaneFirst }
-                .saying("cp-1, cp-2, cp-3 run etcd…").waivable(as: fact).advising("…: sudo sed -i …")
+                .saying("cp-1, cp-2, cp-3 run etcd…").waivable(as: fact).advising("…: sudo pkill …; sudo sed -i …")
                 .given(cluster(at: present)).upgrade(to: "1.34.3").waiving(.versionNote, [fact])
                 .holds { $0.obstacles.isEmpty && Set($0.nodes).count == 4 }.never(.expiredWaiver)
         }
