@@ -29,6 +29,17 @@ extension Cluster {
         statedAPIVersion(on: node)?.isBehind(version) ?? false
     }
 
+    /// `/version` is read only with a full list, and a watch can outlive the restart of every API server. So the stated
+    /// version is replaced once the pods of all API servers show a newer one.
+    mutating func setServerBehaviour(_ version: Version, on name: String) {
+        serverBehaviours[name] = version
+        let servers = controlPlane.servers.keys
+        let versions = servers.compactMap { node($0).flatMap(statedAPIVersion) }
+        guard versions.count == servers.count, let oldest = versions.min(), let stated = serverVersion, stated < oldest
+        else { return }
+        serverVersion = oldest
+    }
+
     /// One without a patch is what a newer server behaves as (`--emulated-version`). And no kubelet works with a much older API
     /// server: such a tag is a number that people gave the image themselves.
     private func statedAPIVersion(on node: Node) -> Version? {

@@ -42,7 +42,7 @@ extension Cluster {
         case .namespace(let name, let labels): replaceNamespace(name, labels: labels)
         case .namespaceGone(let name): removeNamespace(name)
         case .leaders(let names): leaders = names.filter { node($0) != nil }
-        case .serverBehaviour(let node, let version): serverBehaviours[node] = version
+        case .serverBehaviour(let node, let version): setServerBehaviour(version, on: node)
         case .quotas(let quotas): self.quotas = quotas
         }
     }
