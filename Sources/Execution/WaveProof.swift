@@ -202,7 +202,33 @@ package struct WaveProof: WaveJudge {
             remaining: Set(request.remaining).subtracting(nodes),
             at: now
         )
-        return claims.isEmpty ? fresh.waiting : nil
+        guard claims.isEmpty, !isNeedlessOutage(fresh.waiting, request, rules, in: ground, at: now) else { return nil }
+        return fresh.waiting
+    }
+
+    /// True if all healthy pods of a workload would wait for their nodes, only because other nodes are out at the same
+    /// time. A faster run is not worth an outage.
+    private func isNeedlessOutage(
+        _ waiting: Set<PodID>,
+        _ request: JoinRequest,
+        _ rules: Policy,
+        in cluster: Cluster,
+        at now: Instant
+    ) -> Bool {
+        let pods = waiting.compactMap(cluster.pod).filter { $0.isHealthy && !$0.isBatch && $0.workload != nil }
+        if pods.isEmpty { return false }
+        let serving = Set(cluster.pods.lazy.filter { $0.isHealthy && !waiting.contains($0.id) }.compactMap(\.workload))
+        let down = pods.filter { pod in pod.workload.map { !serving.contains($0) } ?? false }
+        var later = cluster
+        for var node in request.out.compactMap(cluster.node) {
+            (node.unschedulable, node.cordonOwner, node.ready) = (false, nil, true)
+            node.taints.removeAll { $0.key.hasPrefix("node.kubernetes.io/") }
+            later.apply(.node(node))
+        }
+        return Dictionary(grouping: down) { $0.node ?? "" }.contains { node, pods in
+            let alone = plan(for: [node], to: request.version, rules, in: later, at: now, effort: Self.effort)
+            return alone.onlyWave?.waiting.isSuperset(of: pods.map(\.id)) != true
+        }
     }
 
     /// The first of the line that may leave by every rule but that of room, as many as there are places; nil where none may.

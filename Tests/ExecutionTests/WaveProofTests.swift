@@ -44,6 +44,30 @@ struct WaveProofTests {
         #expect(guests(["n-1", "n-2"], beside: ["n-5", "n-6"], loads: [3900, 500, 3000, 3000, 0, 0]) == ["n-2"])
     }
 
+    @Test(arguments: [false, true])
+    func `no node starts early if that takes a workload down, unless its pods cannot move anyway`(isPinned: Bool) {
+        var nodes = ["n-1", "n-2"].map(Node.small)
+        (nodes[0].unschedulable, nodes[0].cordonOwner, nodes[1].labels["disk"]) = (true, "r", "ssd")
+        let pods = ["cart-1", "cart-2"].map { name in
+            var pod = Pod.only(of: "cart", on: "n-2")
+            (pod.id.name, pod.uid, pod.nodeSelector) = (name, name, isPinned ? ["disk": "ssd"] : [:])
+            return pod
+        }
+        let workloads = pods.prefix(1).compactMap(\.workload).map { Workload(id: $0, replicas: 2) }
+        let (policy, campaign) = (Policy(maxOut: .count(2)), Campaign(purpose: .service))
+        let request = JoinRequest(
+            candidates: ["n-2"],
+            out: ["n-1"],
+            draining: [],
+            version: nil,
+            remaining: ["n-2"],
+            settled: []
+        )
+        let guests = WaveProof(policy: policy, campaign: campaign, run: "r", time: HandTime())
+            .guests(of: request, in: Cluster(nodes: nodes, pods: pods, workloads: workloads))
+        #expect(guests.map(\.node) == (isPinned ? ["n-2"] : []))
+    }
+
     // MARK: Upgrades
 
     private func node(_ name: String, at version: String) -> Node {
