@@ -454,6 +454,7 @@ stages:
             apt install --allow-change-held-packages \
               --option Dpkg::Options::=--force-confdef --option Dpkg::Options::=--force-confold \
               --option Dir::Etc::SourceList=/dev/null --option Dir::Etc::SourceParts=/dev/null "$@"
+            apt-mark hold kubeadm kubelet kubectl
             find /etc -name '*.dpkg-dist' -o -name '*.ucf-dist' |
               sed 's/.*/evenkeel-notice: & is a new configuration file that is not in use: compare it with yours/'
           else

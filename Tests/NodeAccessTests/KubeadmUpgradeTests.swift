@@ -174,7 +174,7 @@ struct KubeadmUpgradeTests {
 
     // MARK: Holds
 
-    @Test func `holds are as before when the installation has failed, and when the step was killed`() async throws {
+    @Test func `no hold is lost when the installation has failed, and when the step was killed`() async throws {
         try await withNode(as: .worker, only: "install") { machine in
             try await machine.command(
                 """
@@ -192,7 +192,7 @@ struct KubeadmUpgradeTests {
             try await machine.mend()
             try await machine.command("apt-mark showhold >/var/lib/evenkeel/holds; apt-mark unhold kubeadm kubelet")
             #expect(try await machine.perform().trouble == nil)
-            #expect(try await machine.command("apt-mark showhold") == "kubeadm\nkubelet\n")
+            #expect(try await machine.command("apt-mark showhold") == "kubeadm\nkubectl\nkubelet\n")
         }
     }
 }

@@ -29,13 +29,12 @@ struct ReadyPlaybookTests {
     ) async throws {
         try await PracticeMachine.run("kubeadm-upgrade", as: role, to: "v1.36.2") { machine in
             try await KubeadmNode.install(on: machine)
-            try await machine.command("apt-mark hold kubeadm kubelet")
             let reports = try await machine.perform()
             #expect(reports.trouble == nil)
             #expect(reports.map(\.name) == machine.playbook.steps(for: role).map(\.name))
             #expect(try await machine.calls() == first + Self.restart)
             let versions = try await machine.command("kubeadm version; kubelet --version; apt-mark showhold")
-            #expect(versions == "v1.36.2\nKubernetes v1.36.2\nkubeadm\nkubelet\n")
+            #expect(versions == "v1.36.2\nKubernetes v1.36.2\nkubeadm\nkubectl\nkubelet\n")
             let flags = try await machine.command("cat \(KubeadmNode.flags)")
             #expect(flags == "KUBELET_KUBEADM_ARGS=\"--node-ip=10.0.0.7 --v=2\"\n", "this kubelet would not start")
             let second = try await machine.perform()

@@ -53,9 +53,8 @@ def upgrade(cluster: Cluster, evenkeel: Evenkeel) -> str:
     expect_versions(cluster, control_plane=NEW, kubelets=NEW)
     expect_no_failed_request(seen)
     expect_always_ready(seen, cluster.workers)
-    report = evenkeel.report()
-    expect_equal("nodes without proof that they run pods", report["nodesUnproven"], [])
-    return f"{request_count(seen)}; {expect_outages_as_seen(report, seen)}"
+    expect_equal("nodes without proof that they run pods", evenkeel.report()["nodesUnproven"], [])
+    return f"{request_count(seen)}; {expect_outages_as_seen(evenkeel.outages(), seen)}"
 
 
 def two_minors(cluster: Cluster, evenkeel: Evenkeel) -> str:
@@ -118,7 +117,7 @@ def rollback(cluster: Cluster, evenkeel: Evenkeel) -> str:
     evenkeel.plan("upgrade", "--to", NEW, *ETCD_WAIVER, playbook="kubeadm-upgrade")
     evenkeel.run()
     expect_versions(cluster, control_plane=NEW, kubelets=NEW)
-    expect_holds()
+    expect_equal("holds", cluster.ssh("cp-1", "apt-mark showhold").split(), ["kubeadm", "kubectl", "kubelet"])
     return f"{OLD}, trial, {OLD} again, then {NEW} without emulation"
 
 
