@@ -78,8 +78,10 @@ extension Rollout {
         guard let check = outline.podCheck, progress.podProof == .awaitsFirstPod, let step = progress.lastStep else {
             return nil
         }
-        if let boot = progress.boot, boot.orderedAt != nil, boot.id == seen.bootID { return nil }
-        if hasHeartbeat(seen, after: step.at, otherThan: step.heartbeat) { return nil }
+        let isFromReboot = progress.boot.map { $0.orderedAt != nil && $0.id == seen.bootID } ?? false
+        let isFresh = isFromReboot || hasHeartbeat(seen, after: step.at, otherThan: step.heartbeat)
+        // A kubelet that has lost its runtime reports this version at once, but NotReady only 30 seconds later.
+        if isFresh, !seen.containerRuntime.hasSuffix("://Unknown") { return nil }
         let end = gaps.end(of: check.notReadyDelay, since: step.at)
         return now < end ? end : nil
     }

@@ -107,11 +107,16 @@ struct PodCheckTests {
         #expect(machine.look(after: .seconds(1)) == [.record(.verified(node: "a"))])
     }
 
-    @Test func `a heartbeat after the step ends that wait`() {
+    @Test(arguments: [("containerd://1.7.24", true), ("containerd://Unknown", false)])
+    func `a heartbeat after the step ends that wait, unless the kubelet has lost its runtime`(
+        runtime: String,
+        isVerified: Bool
+    ) {
         var machine = maintained()
         machine.record(Self.noProbe)
         machine.nodes[0].heartbeat = machine.now + .seconds(3)
-        #expect(machine.look(after: .seconds(3)) == [.record(.verified(node: "a"))])
+        machine.nodes[0].containerRuntime = runtime
+        #expect(machine.look(after: .seconds(3)) == (isVerified ? [.record(.verified(node: "a"))] : []))
     }
 
     @Test func `the next node gets its step only when the first pod has its network`() {

@@ -240,7 +240,7 @@ DAMAGES = {
         "sed -i '/^\\[broken/d' /etc/containerd/config.toml; systemctl restart containerd kubelet",
         "container runtime|containerd",
     ),
-    "kubelet": Damage("systemctl stop kubelet", "systemctl start kubelet", "kubelet"),
+    "kubelet": Damage("systemctl stop kubelet", "systemctl start kubelet", "[Kk]ubelet"),
     "network": Damage("mv /opt/cni/bin/bridge /root", "mv /root/bridge /opt/cni/bin", "network"),
 }
 
@@ -252,12 +252,15 @@ def broken_node(damage: Damage, timeout: str, cluster: Cluster, evenkeel: Evenke
     evenkeel.add_settings(f"timeouts: {{nodeReady: {timeout}}}")
     evenkeel.plan("maintenance", *WORKERS, "--max-out", "1", playbook=playbook)
     with cluster.client() as seen:
-        code, _ = evenkeel.attempt("run", "plan.json")
+        code, log = evenkeel.attempt("run", "plan.json")
     _, status = evenkeel.attempt("status")
 
     changed = [node for node in cluster.workers if cluster.ssh(node, f"ls {mark} 2>/dev/null || :")]
     expect(len(changed) == 1, f"exactly one node must get the step, and these got it: {changed}")
     expect_equal("cordoned nodes", [node for node in cluster.nodes if cluster.is_cordoned(node)], changed)
+    # Only a pod can find a broken network plugin, and without a probe pod that needs an uncordoned node.
+    if damage != DAMAGES["network"] or "no probe pod" not in log:
+        expect(f"{changed[0]}: uncordoned" not in log, f"{changed[0]} was uncordoned for a while")
     expect(code != 0, "the run ended with exit code 0")
     # A long line of the status continues on indented lines.
     lines = [line for line in re.sub(r"\n {4,}", " ", status).splitlines() if changed[0] in line]
