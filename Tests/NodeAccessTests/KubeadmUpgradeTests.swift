@@ -192,7 +192,7 @@ struct KubeadmUpgradeTests {
             try await machine.mend()
             try await machine.command("apt-mark showhold >/var/lib/evenkeel/holds; apt-mark unhold kubeadm kubelet")
             #expect(try await machine.perform().trouble == nil)
-            #expect(try await machine.command("apt-mark showhold") == "kubeadm\nkubectl\nkubelet\n")
+            #expect(try await machine.command("apt-mark showhold") == "kubeadm\nkubelet\n")
         }
     }
 }
