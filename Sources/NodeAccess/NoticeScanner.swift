@@ -10,9 +10,9 @@ final class NoticeScanner: Sendable {
     }
 
     private static let prefix = Array("evenkeel-notice: ".utf8)
-    /// For one step on one node, over all attempts.
+    /// One step on one node can write this many notices, over all its attempts.
     static let maxCount = 20
-    /// In bytes, without the prefix.
+    /// A notice is cut after this many bytes. The prefix does not count.
     static let maxLength = 500
 
     private let mask: SecretMask

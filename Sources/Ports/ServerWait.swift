@@ -76,7 +76,7 @@ package final class ServerWait: Sendable {
 }
 
 extension ServerWait? {
-    /// Repeats `body` while the cluster is unreachable. Without a wait, `body` runs once.
+    /// Repeats `body` while the cluster is unreachable. If this optional is nil, `body` runs once.
     package func retrying<Value>(_ body: () async throws -> Value) async throws -> Value {
         while true {
             do {

@@ -81,7 +81,7 @@ package struct Rollout: Sendable {
     var arrivals: [String: Arrivals] = [:]
     /// Since when a node that had come back has not been Ready.
     var lostSince: [String: Instant] = [:]
-    /// The checks that nodes start pods after their maintenance.
+    /// This tracks the maintained nodes that have not started a pod yet.
     var podChecks = PodChecks()
     /// Nodes of the run that the cluster has shown cordoned since the run did that.
     var closed: Set<String> = []

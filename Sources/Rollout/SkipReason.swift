@@ -77,7 +77,7 @@ package enum SkipCode: String, Hashable, Sendable, Codable {
         }
     }
 
-    /// True if no later run has to return to the node.
+    /// True if the skipped node needs no maintenance, so `resume` does not try it again.
     package var leavesNothingToDo: Bool { [.gone, .notNeeded, .atVersion].contains(self) }
 }
 

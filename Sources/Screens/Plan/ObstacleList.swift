@@ -37,7 +37,7 @@ struct ObstacleList {
         causes = all.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }
     }
 
-    /// By node: the places of the causes that keep it in service. A node that waits has the causes of the nodes that it waits for.
+    /// Maps each node to the indices of the groups that block it. A node that waits for another node gets that node's groups.
     private static func reasons(in groups: [FindingGroup]) -> [String: Set<Int>] {
         var own: [String: Set<Int>] = [:]
         for (place, group) in groups.enumerated() {
