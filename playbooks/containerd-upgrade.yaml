@@ -1,14 +1,14 @@
 # Upgrades containerd to the version of a package, and restarts containerd and the kubelet.
 #
-#   evenkeel plan maintenance --playbook containerd-upgrade --input VERSION=1.7.27-1 --input FILE=containerd.deb \
-#     --ssh --save plan.json
-#   evenkeel run plan.json
+#    evenkeel plan maintenance --playbook containerd-upgrade --input VERSION=1.7.27-1 --input FILE=containerd.deb \
+#      --ssh --save plan.json
+#    evenkeel run plan.json
 #
 # The nodes need no package source: Evenkeel sends the .deb or .rpm file to them. The node is drained first, so no
 # container of a workload is lost. Containers of DaemonSets and of the control plane keep running, or start again.
 #
-# The configuration stays as it is. Before any node leaves service, the new containerd reads it. From containerd 1 to 2,
-# the old one is asked too which features it has used that the new one lacks.
+# The configuration is not changed. The preflight checks that the new containerd accepts it. For an upgrade from
+# containerd 1 to 2, it also checks whether the node uses removed features.
 name: containerd-upgrade
 description: containerd to the version of a package
 

@@ -80,7 +80,7 @@ stages:
     preflight:
       - {name: the static pods and certificates can be replaced, run: check_control_plane}
 
-  # The snapshot is a step, so each minor of a plan gets one of the state just before it.
+  # The snapshot is a step, not a preparation, so that a new snapshot is taken before each minor version.
   - roles: [firstControlPlane]
     preflight:
       - {name: an etcd snapshot can be taken, run: check_etcd_snapshot}
@@ -98,7 +98,7 @@ stages:
 
   - roles: [firstControlPlane, controlPlane]
     steps:
-      # Only in a trial does the control plane behave as the old version.
+      # Sets --emulated-version for a trial, and removes it for all other upgrades.
       - name: say how the control plane behaves
         check: is_emulation_right
         run: set_emulation
@@ -115,7 +115,8 @@ stages:
       - name: upgrade the kubelet's settings
         run: kubeadm_upgrade kubeadm
 
-  # Kubelets never run ahead of what the API servers behave as, so they wait for the confirmation of a trial.
+  # A kubelet must not be newer than the API servers' emulated version. So kubelets are upgraded only after a trial is
+  # confirmed.
   - roles: [firstControlPlane, controlPlane, worker]
     steps:
       - name: install kubelet and kubectl

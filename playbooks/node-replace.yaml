@@ -66,7 +66,7 @@ stages:
       # The files may have changed since the preparation.
       - {name: keep what the node joined with, check: has_joined, run: keep_join_settings}
 
-  # etcd needs a majority without this member. With three members, the other two must be healthy.
+  # etcd needs a quorum without this member. With three members, the other two must be healthy.
   - roles: [firstControlPlane, controlPlane]
     steps:
       - name: leave etcd

@@ -45,7 +45,8 @@ inputs:
     default: /var/backups/evenkeel
 
 stages:
-  # The images come before any node leaves service: the first server upgrades the add-ons, which may run on any node.
+  # Import the images on all nodes before the first drain. The first server upgrades the add-ons, which may run on any
+  # node.
   - roles: [firstControlPlane, controlPlane, worker]
     preflight:
       - name: RKE2 can be replaced
@@ -64,7 +65,7 @@ stages:
         run: find_installation rke2; bring_image_archives
         timeout: 20m
 
-  # The snapshot is a step, so each minor of a plan gets one of the state just before it.
+  # The snapshot is a step, not a preparation, so that a new snapshot is taken before each minor version.
   - roles: [firstControlPlane]
     preflight:
       - name: a snapshot of the datastore can be taken

@@ -1,10 +1,11 @@
 # shellcheck shell=sh
-# .deb files, dpkg and apt. packages.sh says what these functions do, and is the one that calls them.
+# Support for .deb files, dpkg and apt. packages.sh documents and calls these functions.
 
 deb_architectures() { dpkg --print-architecture && echo all && dpkg --print-foreign-architectures; }
 
-# dpkg reads the head of a file that is cut off, but apt refuses all work with one. So this adds up the sizes of the
-# archive's members: each has a head of 60 bytes, with its size at byte 48.
+# Prints `NAME VERSION ARCHITECTURE` of a .deb file, or fails if it is truncated. dpkg accepts a truncated file here,
+# but apt does not. So this adds up the sizes of the archive's members. Each has a 60-byte header, with the size at byte
+# 48.
 deb_describe() (
   offset=8 size=$(stat -L -c %s "$1") || exit
   while [ "$offset" -lt "$size" ]; do
@@ -20,7 +21,7 @@ deb_is_whole() { dpkg-deb --contents "$1"; }
 
 deb_extract() { dpkg-deb --extract "$1" "$2"; }
 
-# Prints `NAME VERSION STATE WISH` for the named packages, or for all. The wish is `hold` for a package on hold.
+# Prints `NAME VERSION STATE SELECTION` for the given packages, or for all. SELECTION is `hold` for a held package.
 deb_states() { dpkg-query --show --showformat='${Package} ${Version} ${db:Status-Status} ${db:Status-Want}\n' "$@"; }
 
 deb_installed() { deb_states "$1" 2>/dev/null | awk '$3 == "installed" { print $2 }'; }
@@ -42,7 +43,7 @@ deb_lock_holder() {
     /var/cache/debconf/config.dat
 }
 
-# Prints what an interrupted dpkg has left undone.
+# Prints the packages that an interrupted dpkg has left unfinished.
 deb_unfinished() {
   deb_states | awk '$3 ~ /^(half|unpacked|triggers)/ { print $1 " is " $3 }' | head -n 5 | sed '$!s/$/,/' | grep . ||
     find /var/lib/dpkg/updates -name '[0-9]*' | sed -n '1s/.*/its last changes are not recorded/p'
@@ -57,7 +58,7 @@ deb_check_database() {
   # Only the installed packages count here, so apt gets no source.
   : >"${scratch:?}/offered"
   apt_use_files
-  # A search reads the lists of files too. It ends with 1 if it finds nothing.
+  # A search also reads the file lists of all packages. Exit code 1 only means that nothing was found.
   code=0
   dpkg-query --search /no/such/file >/dev/null 2>"$scratch/reason" || code=$?
   if [ "$code" -gt 1 ]; then
@@ -73,7 +74,7 @@ deb_check_database() {
   deb_check_settings
 }
 
-# Reports settings of the machine that stop an installation, and that no dry run meets.
+# Reports settings that would break an installation, and that a dry run does not detect.
 deb_check_settings() {
   case ,$(mount_of /var/lib/dpkg | cut -d ' ' -f 2), in *,noexec,*)
     # Some hardened machines let apt remount the file system for each installation.
@@ -97,7 +98,7 @@ deb_check_settings() {
   printf '%s\n' /var/lib/dpkg/status /var/lib/dpkg/info/format | check_not_immutable
 }
 
-# Reads files, and prints a line `NAME SIZE PATH` for each file or link in them, and `NAME replaces OTHER`.
+# Reads paths of .deb files. Prints `NAME SIZE PATH` for each file or link in them, and `NAME replaces OTHER`.
 deb_contents() (
   while IFS= read -r file; do
     name=$(dpkg-deb --field "$file" Package)
@@ -110,8 +111,9 @@ deb_contents() (
 
 deb_new_paths() { sed -n 's,^[^ ]* [0-9]* /,/,p' "$scratch/contents"; }
 
-# dpkg has no dry run that finds two packages with the same file. It allows them if one replaces the other, if the file
-# is diverted, or if both are links to a folder. The old files of a package that is changed too do not count.
+# Prints file conflicts between packages, which no dry run of dpkg detects. dpkg allows a shared path if one package
+# replaces the other, or if the path is diverted or links to a folder. Old files of packages that also change are
+# ignored.
 deb_conflicts() (
   {
     deb_states | awk '$3 == "config-files" { print "leaves", $1 }'
@@ -135,11 +137,11 @@ deb_conflicts() (
   done | head -n 3
 )
 
-# Reports each file system that has no room for the new files. dpkg removes the old ones only afterwards.
+# Reports each file system that has too little space for the new files. dpkg removes the old files only afterwards.
 deb_check_space() (
   [ -s "$scratch/contents" ] || exit 0
   deb_new_paths | sed 's,[^/]*$,.,' | check_not_immutable
-  # The new files of one package replace the old ones before the next is unpacked, so only the largest counts twice.
+  # dpkg upgrades one package at a time, so only the largest upgraded package needs extra space.
   awk -v installed=" $(deb_installed_names | tr '\n' ' ')" '
     FILENAME ~ /mounts$/ { mounted[$2] = 1; next }
     $2 == "replaces" { next }
@@ -168,8 +170,8 @@ apt_reason() {
     grep -v '^E: Some '
 }
 
-# apt waits by itself for dpkg's lock, but not for those of its lists and its archives. The system's own updates have
-# them each night and after each boot.
+# Runs apt-get, and retries while a lock is held. apt waits for the dpkg lock, but not for the locks of its lists and
+# archives. Automatic updates hold these locks each night and after each boot.
 apt_with_lock() (
   end=$(($(date +%s) + ${LOCK_WAIT:-120}))
   until text=$(apt_get --option DPkg::Lock::Timeout="${LOCK_WAIT:-120}" --option Dpkg::Use-Pty=0 "$@" 2>&1); do
@@ -198,7 +200,7 @@ apt_use_files() {
   } >"$scratch/apt.conf"
 }
 
-# apt downloads as the user _apt, who must get into the folder. The hooks of an update write to the system.
+# The user _apt needs access to the folder for downloads. The update hooks are disabled, because they change the system.
 apt_use_copy() {
   chmod 755 "$scratch"
   mkdir -p "$scratch/lists/partial" "$scratch/cache/archives/partial"
@@ -209,7 +211,7 @@ apt_use_copy() {
   } >"$scratch/apt.conf"
 }
 
-# Without Error-Mode, apt only warns of a source that is away. Versions before 2.2 do not know that option.
+# Without Error-Mode, apt only warns about an unreachable source. apt before 2.2 ignores that option.
 apt_refresh() {
   if ! apt_with_lock update --option APT::Update::Error-Mode=any >"$scratch/output" 2>&1 ||
     grep -q '^W: Some index files failed' "$scratch/output"; then
@@ -235,7 +237,7 @@ apt_archives() {
   apt_request apt_dry "$@" --print-uris --option Dir::Cache::Archives="$scratch/empty" 2>/dev/null | grep "^'"
 }
 
-# apt also keeps back updates that Ubuntu gives to some machines first. Those can be installed if they are named.
+# apt also keeps back Ubuntu's phased updates. These install when requested by name, so they are not reported.
 apt_stuck() (
   held=$(deb_holds)
   for name in $(apt_dry --simulate --with-new-pkgs upgrade | sed -n '/kept back:$/,/^[^ ]/s/^  //p'); do
@@ -247,14 +249,14 @@ apt_stuck() (
 
 apt_rehearse() (
   apt_simulate "$@" >"$scratch/changes" || exit
-  # In a copy, nothing needs the locks of the system.
+  # With a private copy of the lists and the cache, apt does not need the system's locks.
   [ ! -s "$scratch/apt.conf" ] || set -- "$@" --option Debug::NoLocking=true
   if ! apt_request apt_with_lock "$@" --download-only >"$scratch/output" 2>&1; then
     apt_reason <"$scratch/output" >&2
     exit 100
   fi
   archives=$(apt-config --config-file "$scratch/apt.conf" shell folder Dir::Cache::Archives/d | cut -d "'" -f 2)
-  # apt does not copy a file that is on the machine. Its address has %20 for a space, and so on.
+  # apt does not copy local files into its cache, so decode their percent-encoded URL to get the path.
   apt_archives "$@" | tr -d "'" | while read -r address file _; do
     case $address in
     file:*) env printf '%b\n' "$(echo "${address#file:}" | sed 's/%/\\x/g')" ;;
@@ -264,14 +266,14 @@ apt_rehearse() (
   ! deb_conflicts | grep . >&2
 )
 
-# apt ends the hold of a package that it changes, so the holds are set again, also after a failure. The file `holds`
-# keeps them if the step is killed.
+# apt removes the hold from a package that it changes. So this restores the holds, also after a failure. The file
+# `holds` preserves them if the step is killed.
 apt_apply() (
   mkdir -p /var/lib/evenkeel
   apt_hold_again || exit
   apt-mark showhold >/var/lib/evenkeel/holds || exit
   at_exit apt_hold_again
-  # An earlier attempt may have been interrupted. What dpkg cannot finish alone, apt installs again.
+  # Finish an interrupted earlier attempt. If dpkg fails to do so, apt reinstalls the packages.
   deb_finish || :
   apt_request apt_with_lock "$@" --option Dpkg::Options::=--force-confdef --option Dpkg::Options::=--force-confold
 )
@@ -279,7 +281,7 @@ apt_apply() (
 apt_hold_again() {
   [ -e /var/lib/evenkeel/holds ] || return 0
   wait_for_lock || return
-  # Only the names that are in the file, and no longer on hold, occur once.
+  # Current holds are printed twice, so `uniq -u` leaves only the saved holds that are now missing.
   { apt-mark showhold | sed p; sort -u /var/lib/evenkeel/holds; } | sort | uniq -u | xargs -r apt-mark hold || return
   rm /var/lib/evenkeel/holds
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154  # files.sh sets $work.
-# The preflight of a kubeadm upgrade: static pods, certificates and the way back. It needs kubeadm-checks.sh.
+# The preflight of a kubeadm upgrade: static pods, certificates and rollback. It needs kubeadm-checks.sh.
 
 # The kubelet reads every file of the folder whose name does not begin with a dot, also a backup.
 check_manifests() {
@@ -67,7 +67,7 @@ check_certificates() {
   fi
 }
 
-# What was added to kubeadm-config since the last upgrade comes into use now, and may name a file that this node lacks.
+# The upgrade applies settings that were added to kubeadm-config since the last upgrade. They may name a missing file.
 check_new_settings() {
   awk '/^[a-z]/ { name = $1 == "apiServer:" ? "kube-apiserver" : $1 == "scheduler:" ? "kube-scheduler" : ""
       if ($1 == "controllerManager:") name = "kube-controller-manager" }
@@ -94,7 +94,7 @@ check_new_settings() {
   done
 }
 
-# A feature gate that only one of the versions has stops the start of the control plane.
+# Checks a trial or a rollback. The control plane does not start with a feature gate that its version does not know.
 check_way_back() {
   manifests=/etc/kubernetes/manifests
   if [ "$UPGRADE_STEP" = trial ] && [ "$ALLOW_GATES" != yes ] &&

@@ -1,14 +1,15 @@
 # shellcheck shell=sh
-# Finds etcd where it runs, asks it, and takes snapshots. Evenkeel's guard of the quorum uses this file too.
+# Finds and queries etcd, and takes snapshots. Evenkeel's quorum guard also uses this file.
 #
-#   find_local_etcd        the member on this machine. Ends with 3 if there is none, and with 4 if it does not answer
-#   find_cluster_etcd      a member that has the cluster's data and a leader, on this machine or on another one
-#   etcd_ask PATH JSON     after one of these: prints the answer of etcd's JSON gateway to /v3/PATH
-#   check_etcd_snapshot, prepare_etcd_snapshot, take_etcd_snapshot     for `preflight`, `prepare` and `steps`
+#    find_local_etcd        finds the member on this machine. Returns 3 if there is none, and 4 if it does not answer
+#    find_cluster_etcd      finds a member that has the cluster's data and a leader, on any machine
+#    etcd_ask PATH JSON     after a find function: prints the response of etcd's JSON gateway for /v3/PATH
+#    check_etcd_snapshot, prepare_etcd_snapshot, take_etcd_snapshot     for `preflight`, `prepare` and `steps`
 #
 # Both find functions set $etcd_url and $etcd_status, or they fail and set $etcd_error.
 
-# etcd_processes PATTERN: the etcd of a workload has a network of its own, so such processes are not listed.
+# etcd_processes PATTERN: prints the matching PIDs in the host's network namespace. This excludes the etcd of a
+# workload.
 etcd_processes() (
   network=$(readlink /proc/self/ns/net)
   grep -l -s -x -E "$1" /proc/[0-9]*/comm | cut -d / -f 3 | while read -r pid; do
@@ -22,10 +23,10 @@ etcd_flags() {
     awk 'name != "" && !/^-/ { print name "=" $0 } { name = "" } sub(/^--?/, "") { if (/=/) print; else name = $0 }'
 }
 
-# etcd_value NAME SETTINGS
+# etcd_value NAME SETTINGS: prints the last value of the setting.
 etcd_value() { printf '%s\n' "$2" | sed -n "s/^$1=//p" | tail -n 1; }
 
-# etcd_path PID PATH: the file that this process sees at PATH, also in a container. Without a PID it is the host's.
+# etcd_path PID PATH: prints the host path of the file that the process sees at PATH. Without a PID, prints PATH.
 etcd_path() {
   case $1:$2 in
   *: | :*) echo "$2" ;;
@@ -42,7 +43,7 @@ etcd_settings() (
     etcd_flags "$1"
   )
   file=$(etcd_value config-file "$settings")
-  # k3s has etcd in its own process, and works in its data folder.
+  # k3s embeds etcd, and its working directory is its data folder.
   if grep -q -s ^k3s "/proc/$1/comm"; then file=db/etcd/config; fi
   if tr '\0' '\n' 2>/dev/null <"/proc/$1/cmdline" | sed -n 2p | grep -q -x -e gateway -e grpc-proxy; then return 1; fi
   if [ -z "$file" ]; then printf '%s\n' "$settings"; return; fi
@@ -65,8 +66,8 @@ etcd_urls() (
     sed -n -e 's,/$,,' -e 's,//0\.0\.0\.0:,//127.0.0.1:,' -e 's,//\[::\]:,//[::1]:,' -e '/^https*:/p'
 )
 
-# Sets $etcd_servers and $etcd_server_identity from the API server's flags. If it is down, its manifest has them. If it
-# is part of another program, the caller can give them in $etcd_api_flags.
+# Sets $etcd_servers and $etcd_server_identity from the flags of the API server's process, or else from its manifest.
+# For an embedded API server, the caller can pass the flags in $etcd_api_flags.
 etcd_read_api_server() {
   set -- "$(etcd_processes kube-apiserver | head -n 1)"
   if [ -n "$1" ]; then
@@ -81,8 +82,8 @@ etcd_read_api_server() {
   etcd_server_identity=$(etcd_identity "$1" "$2" etcd-cafile etcd-certfile etcd-keyfile)
 }
 
-# etcd_rank SETTINGS: a machine may have a second etcd, for events or for a network plugin. Prints 1 if the API server
-# names this one or is not here, 2 if only the port fits, and nothing for another etcd.
+# etcd_rank SETTINGS: prints 1 if the API server uses this etcd, 2 if only the port matches, and else nothing. Without
+# an API server, port 2379 gives 1. A machine may run a second etcd, for events or for a network plugin.
 etcd_rank() (
   urls=$(etcd_urls "$1" listen-client-urls advertise-client-urls | sed 's,//localhost:,//127.0.0.1:,')
   : "${urls:=http://127.0.0.1:2379}"
@@ -97,8 +98,8 @@ etcd_rank() (
   if [ -z "$servers" ]; then echo 2; fi
 )
 
-# Sets $etcd_pid and $etcd_fit to the member on this machine and its rank, and $etcd_candidates and $etcd_identities to
-# what may reach it. Without a process, these are the usual addresses, and the certificates of kubeadm, k3s and RKE2.
+# Sets $etcd_pid to the local member, $etcd_fit to its rank, and $etcd_candidates and $etcd_identities to the URLs and
+# certificates to try. If no process is found, it uses the default ports and the certificates of kubeadm, k3s and RKE2.
 etcd_locate() {
   etcd_read_api_server
   set -- "$(for pid in $(etcd_processes 'etcd(-v?[0-9].*)?|k3s(-server)?'); do
@@ -123,7 +124,7 @@ etcd_locate() {
     done
   } | awk '/[^|]/ && !seen[$0]++')
   if [ -n "$etcd_pid" ]; then return; fi
-  # The kernel lists the sockets that listen (0A), with the ports 2382 and 2379 in hexadecimal digits.
+  # Find listening sockets (state 0A) on the ports 2382 (094E) and 2379 (094B).
   etcd_candidates=$(for port in 094E 094B; do
     grep -q -s ":$port 0*:0000 0A " /proc/net/tcp /proc/net/tcp6 || continue
     for host in 127.0.0.1 '[::1]'; do echo "http${etcd_identities:+s}://$host:$((0x$port))"; done
@@ -135,13 +136,13 @@ etcd_curl() {
     ${etcd_certificate:+--cert "$etcd_certificate" --key "$etcd_key"} "$@"
 }
 
-# etcd_ctl URL ARGUMENT...: etcdctl would use a proxy, and refuses a flag that a variable has set already.
+# etcd_ctl URL ARGUMENT...: runs etcdctl without proxy variables, and without variables that conflict with its flags.
 etcd_ctl() {
   env -i PATH="$PATH" ETCDCTL_API=3 "$etcd_tool" ${etcd_ca:+--cacert "$etcd_ca"} \
     ${etcd_certificate:+--cert "$etcd_certificate" --key "$etcd_key"} --endpoints "$@"
 }
 
-# etcd_ctl_ask PATH JSON URL: gives the answers of etcdctl the form that those of the gateway have.
+# etcd_ctl_ask PATH JSON URL: sends the request with etcdctl, and converts the output to the format of the JSON gateway.
 etcd_ctl_ask() (
   url=$3 id=$(printf %s "$2" | tr -d -c 0-9)
   case $1 in
@@ -156,7 +157,7 @@ etcd_ctl_ask() (
     -e 's/"alarm":1/"alarm":"NOSPACE"/g; s/"alarm":2/"alarm":"CORRUPT"/g; s/":\([0-9][0-9]*\)/":"\1"/g'
 )
 
-# etcd_ask PATH JSON [URL]: prints one line: the answer, or else why there is none. It then fails with curl's exit code.
+# etcd_ask PATH JSON [URL]: prints the response as one line. On failure, prints the error and returns curl's exit code.
 etcd_ask() (
   code=0
   if [ "$etcd_tool" = curl ]; then
@@ -173,7 +174,7 @@ etcd_ask() (
   return "$code"
 )
 
-# etcd_listens URL: a name that is not found (6), and a connection that is refused (7) or times out (28), mean no.
+# etcd_listens URL: fails if the name is not found (curl code 6), or the connection is refused (7) or times out (28).
 etcd_listens() {
   if command -v curl >/dev/null; then
     etcd_curl --max-time 4 --output /dev/null "$1/version" 2>/dev/null || case $? in 6 | 7 | 28) return 1 ;; esac
@@ -182,7 +183,7 @@ etcd_listens() {
   fi
 }
 
-# etcd_try URL KEY: tries each identity. Ends with 4 if nothing answers, and with 1 if the status lacks the key.
+# etcd_try URL KEY: requests the status with each certificate. Returns 4 if nothing answers, and 1 if KEY is missing.
 etcd_try() {
   while IFS='|' read -r etcd_ca etcd_certificate etcd_key; do
     etcd_code=0
@@ -200,8 +201,8 @@ IDENTITIES
   return 1
 }
 
-# Prints the path of etcdctl in kubeadm's static pod. Any pod can call its process etcd, and root must not run that
-# pod's programs. So the process must have the database of the manifest open.
+# Prints the path of etcdctl in kubeadm's static pod. Any pod can name its process etcd, and root must not run the
+# programs of such a pod. So this checks that the process has opened the database that the manifest names.
 etcd_pod_tool() (
   data=$(sed -n 's/.*- --data-dir=//p' /etc/kubernetes/manifests/etcd.yaml 2>/dev/null) || return 0
   database=$(stat -L -c %d:%i "$data/member/snap/db" 2>/dev/null) || return 0
@@ -210,14 +211,14 @@ etcd_pod_tool() (
   fi
 )
 
-# etcd_connect KEY URL...: curl needs etcd's JSON gateway. Without one of the two, etcdctl is tried.
+# etcd_connect KEY URL...: tries curl with etcd's JSON gateway. Falls back to etcdctl if either is missing.
 etcd_connect() {
   etcd_error='' etcd_hung='' etcd_wanted=$1 etcd_tool=curl
   shift
   if command -v curl >/dev/null; then
     for etcd_url in "$@"; do
       if etcd_try "$etcd_url" "$etcd_wanted"; then return 0; fi
-      # The other addresses of a member that hangs would only cost time.
+      # If the local member hangs, trying its other addresses would only waste time.
       if [ -n "$etcd_hung" ] && [ "$etcd_wanted" = header ]; then break; fi
     done
     if [ -z "$etcd_error" ]; then
@@ -247,7 +248,7 @@ find_local_etcd() {
   # shellcheck disable=SC2086  # Each word is an address.
   if etcd_connect header $etcd_candidates; then return 0; else set -- "$?"; fi
   if [ "$1" = 4 ] && [ -z "$etcd_pid$etcd_hung" ]; then
-    # A listener on a loopback address that was not asked (127.x.x.x) serves no other machine and is no member.
+    # A listener on another loopback address (127.x.x.x) cannot serve other machines, so it is not a member.
     grep -h -s ':094[BE] 0*:0000 0A ' /proc/net/tcp /proc/net/tcp6 | grep -q -v '7F:094[BE] ' || return 3
     etcd_error="the port of etcd is open, but not on the loopback address, and no process of etcd was found"
     set -- 1
@@ -256,7 +257,7 @@ find_local_etcd() {
   return "$1"
 }
 
-# The flags of the API server decide, so that no other etcd of this machine is taken for the cluster's.
+# Follows the flags of the API server, so that another etcd on this machine is not mistaken for the cluster's etcd.
 find_cluster_etcd() {
   etcd_locate
   if [ -n "$etcd_servers" ] && [ "$etcd_fit" != 1 ]; then
@@ -271,7 +272,7 @@ find_cluster_etcd() {
 # etcd_field NAME: prints each value of this name in the JSON on standard input.
 etcd_field() { grep -o "\"$1\": *\"[^\"]*" | cut -d '"' -f 4; }
 
-# Prints the names of the members that do not answer. Behind a load balancer, they need not be reachable from here.
+# Prints the names of the members that do not answer. Skips the check if etcd is reached through a load balancer.
 etcd_silent_members() (
   members=$(etcd_ask cluster/member/list '{}') || { echo "$members"; return 1; }
   case $etcd_fit:$members in 1:* | *"\"$etcd_url\""*) ;; *) return 0 ;; esac
@@ -284,7 +285,7 @@ etcd_silent_members() (
   done
 )
 
-# check_snapshot_folder BYTES VERSION: each minor from VERSION, the present one, to the target gets a snapshot.
+# check_snapshot_folder BYTES VERSION: checks the space for one snapshot per minor version, from VERSION to the target.
 check_snapshot_folder() (
   other="give another folder with --input SNAPSHOT_DIR=FOLDER" folder=$SNAPSHOT_DIR
   until [ -e "$folder" ] || [ -L "$folder" ]; do folder=$(dirname "$folder"); done
@@ -311,7 +312,7 @@ check_etcd_snapshot() (
       "repair that, or back up etcd yourself and plan again with --input SNAPSHOT_DIR=none"
     return
   fi
-  # A majority of the members must agree to this answer.
+  # This request succeeds only if etcd has a quorum.
   if ! alarms=$(etcd_ask maintenance/alarm '{}'); then
     report_problem etcd-unhealthy "etcd at $etcd_url is not healthy: $alarms" "read the logs of its members"
   fi
@@ -332,7 +333,7 @@ check_etcd_snapshot() (
     "${1:-$(kubelet --version 2>/dev/null | cut -d ' ' -f 2)}"
 )
 
-# A waiver hides a finding but takes no snapshot. This stops such a run before any node leaves service.
+# If the snapshot's finding was waived and no snapshot is possible, this stops the run before the first drain.
 prepare_etcd_snapshot() {
   [ "$SNAPSHOT_DIR" != none ] || return 0
   if ! find_cluster_etcd; then
@@ -342,7 +343,7 @@ prepare_etcd_snapshot() {
   (umask 077 && mkdir -p "$SNAPSHOT_DIR")
 }
 
-# etcd ends a snapshot with the SHA-256 sum of all bytes before.
+# An etcd snapshot ends with the SHA-256 sum of all preceding bytes.
 is_whole_etcd_snapshot() (
   [ -f "$1" ] && size=$(wc -c <"$1") && [ "$size" -gt 32 ] || return 1
   sum=$(head -c $((size - 32)) "$1" | sha256sum)

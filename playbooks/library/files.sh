@@ -3,7 +3,8 @@
 #
 # A function whose body is in round brackets runs in a subshell, so it changes no variable of its caller.
 
-# at_exit COMMAND: runs the command when this shell ends, also after a failure or a timeout. The last one runs first.
+# at_exit COMMAND: runs the command when this shell exits, also after a failure or a timeout. Commands run in reverse
+# order.
 at_exit() {
   # A subshell inherits the list, and must not run the commands of its parent.
   read -r exit_process _ </proc/self/stat
@@ -14,8 +15,8 @@ at_exit() {
   trap 'exit 143' HUP INT TERM
 }
 
-# Prints a new folder that only root can use. Hardened machines do not allow programs in /tmp or /var, and any place can
-# be full, so it tries several.
+# Creates a private temporary folder that allows programs to run, and prints its path. Tries several locations, because
+# hardened machines mount /tmp or /var with noexec, and a disk can be full.
 new_temporary_folder() (
   for mib in 1000 200 1; do
     for place in /var/tmp /tmp /var/lib /root /usr/local /run; do
@@ -39,7 +40,7 @@ make_work_folder() {
   at_exit "rm -rf '$work'"
 }
 
-# Prints the folder that PACKAGE_DIR means. Earlier versions had another default, which is used if only it exists.
+# Prints the resolved PACKAGE_DIR. Falls back to the default of earlier versions if only that folder exists.
 package_folder() {
   if [ "$PACKAGE_DIR" = /var/lib/evenkeel/packages ] && [ ! -e "$PACKAGE_DIR" ] && [ -d /var/tmp/evenkeel ] &&
     [ ! -d "${EVENKEEL_UPLOADS:-}$PACKAGE_DIR" ]; then
@@ -51,8 +52,8 @@ package_folder() {
   fi
 }
 
-# unsafe_path FOLDER: root uses what is in the folder, so nobody else may change it, its parents, or the targets of its
-# links. Prints two lines if others can: what is wrong, and the fix.
+# unsafe_path FOLDER: checks that only root can change the folder, its parents and the targets of its links. Root runs
+# programs from there. If other users can, prints two lines: the problem and the fix.
 unsafe_path() (
   {
     printf '%s\n' "$1"
@@ -87,8 +88,8 @@ find_package_folder() {
   fi
 }
 
-# For preflight. Sets $packages to a temporary folder with links to the files that the folder of packages will have:
-# those that are there, and those that Evenkeel sends.
+# For preflight. Sets $packages to a temporary folder with links to the node's packages and to those that Evenkeel
+# uploads.
 check_package_folder() {
   packages=$(new_temporary_folder) || exit 2
   at_exit "rm -rf '$packages'"
@@ -100,7 +101,7 @@ check_package_folder() {
   if [ -n "${EVENKEEL_UPLOADS:-}" ]; then link_files "$EVENKEEL_UPLOADS$PACKAGE_DIR" "$packages"; fi
 }
 
-# link_files FROM TO: gives the folder TO a link to each file below FROM.
+# link_files FROM TO: creates a symlink in TO for each file below FROM.
 link_files() (
   cd "$1" 2>/dev/null || exit 0
   find -L . -type f | while IFS= read -r file; do
@@ -116,7 +117,7 @@ existing_parent() (
   readlink -f "$path"
 )
 
-# free_mib PATH: counts the blocks that are reserved for root too.
+# free_mib PATH: prints the free space in MiB, including the blocks that are reserved for root.
 free_mib() { stat -f -c '%f %S' "$1" 2>/dev/null | awk '{ printf "%d\n", $1 * $2 / 1048576 }'; }
 
 # mount_of PATH: prints the mount point and the options of the file system that has the path.
@@ -144,27 +145,26 @@ check_free_space() (
   elif [ "$free" -lt "$2" ]; then
     report_problem "disk-full$point" "the file system $point has less than the $2 MiB free that $1 needs" \
       "remove files there, or make it larger"
-  # Some file systems have no fixed number of inodes, and say 0.
+  # File systems without a fixed number of inodes report a total of 0.
   elif stat -f -c '%c %d' "$path" | awk '{ exit !($1 > 0 && $2 < 1000 && $2 < $1 / 10) }'; then
     report_problem "disk-full$point" "the file system $point has almost no free inodes" "remove small files there"
   fi
 )
 
-# Reads paths, and reports those that `chattr` protects, or whose folder it protects. For preflight.
+# For preflight. Reads paths, and reports each path or parent folder that is immutable or append-only (`chattr`).
 check_not_immutable() (
   command -v lsattr >/dev/null || exit 0
   # lsattr fails for a path that does not exist, and on a file system without such attributes.
   awk '/^\/./ { print; sub(/\/[^\/]*$/, ""); if ($0 != "") print }' | sort -u | tr '\n' '\0' |
     xargs -0 -r lsattr -d 2>/dev/null | sed -n 's/^[^ ]*[ia][^ ]* //p' | head -n 5 | while IFS= read -r path; do
-    # A configuration file is replaced only if the package has changed it, and people have not.
+    # For a configuration file this is only a warning, because an upgrade often leaves such a file unchanged.
     report=report_problem
     case $path in /etc/*) [ -d "$path" ] || report=report_warning ;; esac
     $report file-immutable "$path is immutable, so it cannot be changed" "run \`chattr -i -a $path\`"
   done
 )
 
-# Reads the output of a program, and prints it as one line for a report: without passwords in URLs, without the names
-# of temporary folders, and not too long.
+# Shortens stdin to one line for a report. Removes credentials in URLs, and the paths of temporary folders.
 as_one_line() {
   sed -e 's,://[^/ ]*@,://,g' -e 's,\(://[^ ?]*\)?[^ ]*,\1,g' -e 's,/[a-z/]*/evenkeel\.[A-Za-z0-9]\{6\}/,,g' |
     tr -s '\n\t ' '   ' | cut -c 1-400 | sed -e 's/^ //' -e 's/[ .]*$//'

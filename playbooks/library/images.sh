@@ -30,8 +30,8 @@ has_image() {
   fi
 }
 
-# Writes the settings of the running containerd to $work/containerd.toml, and sets $hosts to its folder of mirrors. ctr
-# does not know the older form of mirrors, so such a folder is made for those.
+# Writes the configuration of containerd to $work/containerd.toml, and sets $hosts to its registry hosts folder. ctr
+# ignores the older `registry.mirrors` settings, so this converts them to such a folder.
 read_containerd_settings() {
   file=$(unit_option containerd --config)
   containerd ${file:+--config "$file"} config dump 2>/dev/null | tr "'" '"' >"$work/containerd.toml"
@@ -50,7 +50,7 @@ read_containerd_settings() {
   done
 }
 
-# as_runtime COMMAND...: runs the command with the proxy of the container runtime, and not with that of the login.
+# as_runtime COMMAND...: runs the command with the proxy variables of the container runtime, not those of the login.
 as_runtime() (
   unset HTTP_PROXY HTTPS_PROXY NO_PROXY http_proxy https_proxy no_proxy
   while IFS= read -r setting; do
@@ -61,8 +61,8 @@ SETTINGS
   "$@"
 )
 
-# ask_registry IMAGE: reads only the image's manifest, and stores nothing. Sets $answer to present or missing, or to
-# unsure if only a pull can tell. A registry that does not answer is asked only once.
+# ask_registry IMAGE: fetches only the image's manifest. Sets $answer to `present`, `missing`, or `unsure` if only a
+# pull can decide. A registry that timed out is not contacted again.
 ask_registry() {
   answer=missing code=0
   [ "${1%%/*}" != "${silent_registry:-}" ] || return 0
@@ -87,8 +87,8 @@ is_refusal_without_credentials() {
   [ "$runtime" != containerd ] || grep -q -E '\.registry\.(configs|auths)\.' "$work/containerd.toml"
 }
 
-# Copies the lists of contents of the image archives below $work/archives. They have the names of the images in quotes.
-# An archive that cannot be read to its end gets a file NAME.damaged. The bundle's archives are read as a stream.
+# Extracts the index files of the image archives, which list the image names, to $work/archives. A truncated archive
+# gets a file NAME.damaged. Archives inside the bundle are streamed.
 read_archives() {
   mkdir "$work/archives"
   # shellcheck disable=SC2016  # tar sets the variable, and the inner shell expands it.
@@ -149,7 +149,7 @@ image_folder() {
   echo "${folder:-/var/lib}" | head -n 1
 }
 
-# The kubelet removes unused images from a disk that is fuller than its limit, also those that wait for the upgrade.
+# Above its disk usage threshold, the kubelet deletes unused images, including those imported for the upgrade.
 check_image_removal() {
   limit=$(sed -n 's/^imageGCHighThresholdPercent: *//p' /var/lib/kubelet/config.yaml 2>/dev/null || :)
   used=$(df -P "$(existing_parent "$1")" | awk 'END { print $5 + 0 }')
@@ -195,8 +195,8 @@ import_images() {
   done
 }
 
-# crictl and kubeadm pull through the CRI, so the runtime's mirrors and credentials apply. kubeadm can only pull all of
-# its images. That fails if the registry has only those that the node lacks, and ctr then pulls these.
+# crictl and kubeadm pull through the CRI, so the runtime's mirrors and credentials apply. kubeadm always pulls all of
+# its images, and fails if the registry lacks one. In that case ctr pulls only the missing images.
 pull_images() {
   if has_program crictl; then
     for image in "$@"; do crictl pull "$image" >/dev/null; done
@@ -212,8 +212,8 @@ pull_images() {
   done
 }
 
-# kubeadm upgrades kube-proxy and CoreDNS on all nodes at once, with the last control-plane node. So the images must be
-# there before. The new kubeadm knows which ones it needs: it is unpacked for this, but not installed yet.
+# kubeadm upgrades kube-proxy and CoreDNS on all nodes at once, with the last control-plane node. So all nodes need the
+# images beforehand. The new kubeadm is unpacked, but not installed, to list these images.
 bring_images() {
   make_work_folder
   find_package_folder

@@ -5,8 +5,8 @@
 
 minor_of() { echo "${1#v}" | cut -d . -f 2; }
 
-# Reads what a program of Kubernetes has printed, and prints its last error. The node's name and the time are taken
-# out, so that equal errors are grouped, and so is the text of a patch, which may have a secret.
+# Prints the last error from the output of a Kubernetes program. Removes the node's name and the time, so that equal
+# errors can be grouped. Also removes the text of a patch, which may contain a secret.
 last_error() {
   awk '/^(To see the stack trace|[IW][0-9]+ |$)/ { next }
     /^(error|E[0-9]+ |panic)/ { text = $0; found = 1; next }
@@ -43,7 +43,7 @@ check_program() {
     "copy the official package for this version and architecture"
 }
 
-# check_package_set VERSION NAME...: one step installs these packages together.
+# check_package_set VERSION NAME...: checks packages that one step installs together.
 check_package_set() {
   wanted=${1#v} is_whole=yes
   shift
@@ -52,7 +52,7 @@ check_package_set() {
   if [ "$is_whole" = yes ]; then with_package_files check_install_files "$wanted" "$@"; fi
 }
 
-# The way back needs the old kubeadm, and no kubelet changes before a trial is confirmed.
+# A trial also needs the old kubeadm package for its rollback. Neither a trial nor a rollback needs a kubelet package.
 check_packages() {
   view_packages
   check_package_manager
@@ -76,7 +76,7 @@ check_kubeconfig() {
   return 1
 }
 
-# A certificate that kubeadm renews by a wrong clock is not valid for the other machines.
+# If the clock is wrong, the other machines reject the certificates that kubeadm renews here.
 check_clock() {
   theirs=$(kubectl_as kubelet get --raw /version --v 8 2>&1 | sed -n 's/.*Date: \(.* GMT\).*/\1/p' | head -n 1)
   [ -n "$theirs" ] || return 0
@@ -87,8 +87,8 @@ check_clock() {
     "see \`timedatectl\` here and on the control-plane nodes, and set the clock that is wrong"
 }
 
-# dry_run COMMAND...: kubeadm leaves the files of its dry runs in /etc/kubernetes/tmp. So it gets a mount namespace in
-# which that folder is $work/dry-run. Its output has the cluster's objects, and is not shown.
+# dry_run COMMAND...: runs kubeadm with --dry-run. kubeadm leaves files in /etc/kubernetes/tmp, so $work/dry-run is
+# mounted there in a private namespace. The output is discarded, because it contains the cluster's objects.
 dry_run() {
   mkdir -p "$work/dry-run"
   if mkdir -m 700 /etc/kubernetes/tmp 2>/dev/null; then at_exit 'rmdir /etc/kubernetes/tmp || :'; fi
@@ -97,7 +97,8 @@ dry_run() {
     "$work/dry-run" "$@" >/dev/null 2>"$work/error" </dev/null
 }
 
-# kubeadm refuses a control plane that is more than one minor behind it, as it is before the later minors of a plan.
+# True if the control plane is at most one minor version behind the target, as kubeadm requires. This is false for the
+# later versions of a multi-version plan.
 is_cluster_near_target() {
   oldest=$({
     sed -n 's/^kubernetesVersion: //p' "$work/cluster.yaml"
@@ -107,8 +108,8 @@ is_cluster_near_target() {
   [ "${oldest:-0}" -ge $(($(minor_of "$TARGET_VERSION") - 1)) ]
 }
 
-# report_kubeadm_error COMMAND GREP-ARGUMENT...: reports the failure in $work/error. Each of kubeadm's own checks that
-# grep selects is a problem of its own.
+# report_kubeadm_error COMMAND GREP-ARGUMENT...: reports the failure in $work/error. Each failed kubeadm check that
+# matches the grep arguments becomes a separate problem.
 report_kubeadm_error() {
   awk '/^\t\[ERROR / { if (text) print text; sub(/^\t\[ERROR /, ""); sub(/\]:/, ""); text = $0; next }
     /^(\t\[|\[preflight\]|To see|error)/ { if (text) print text; text = "" }
@@ -129,8 +130,8 @@ report_kubeadm_error() {
 # The dry run makes no Job and pulls no image.
 check_dry_run() { kubeadm_upgrade dry_run "$1" || report_kubeadm_error upgrade .; }
 
-# check_machine PROGRAM API SOCKET GREP-ARGUMENT...: kubeadm's checks of a machine that is to get a new cluster. They
-# need no cluster, and include those of `kubeadm upgrade` and `kubeadm join`.
+# check_machine PROGRAM API SOCKET GREP-ARGUMENT...: runs the preflight checks of `kubeadm init`. They need no cluster,
+# and include the checks of `kubeadm upgrade` and `kubeadm join`.
 check_machine() {
   printf '%s\n' "apiVersion: $2" 'kind: InitConfiguration' "nodeRegistration: {name: \"$NODE\", criSocket: \"$3\"}" \
     'localAPIEndpoint: {advertiseAddress: 192.0.2.1}' --- "apiVersion: $2" 'kind: ClusterConfiguration' \
@@ -156,7 +157,7 @@ check_health_job() {
   fi
 }
 
-# kubeadm reads both with the kubelet's rights on a worker.
+# Checks that kubeadm-config and kubelet-config can be read. On a worker, kubeadm uses the kubelet's credentials.
 check_configmaps() (
   if [ "$ROLE" = worker ]; then set -- kubelet; else set -- admin; fi
   for name in kubeadm kubelet; do
@@ -187,13 +188,13 @@ check_kubeadm() {
     return 0
   fi
   if [ "$ROLE" = firstControlPlane ]; then check_health_job; fi
-  # The step gives the Node its annotation, and the old kubeadm cannot start without that.
+  # Skip the dry run if the old kubeadm needs the CRI socket annotation, which only the rollback step adds.
   if needs_socket_annotation || [ ! -w /etc/kubernetes ]; then return 0; fi
   if is_cluster_near_target; then
     check_dry_run "$kubeadm"
     return 0
   fi
-  # A worker may skip a minor, and then no other dry run asks about this node.
+  # A worker may skip a minor version and then gets no other dry run. So use its installed kubeadm.
   if [ "$ROLE" = worker ] && [ "$(kubeadm version --output short 2>/dev/null)" = "v${FROM_VERSION#v}" ]; then
     check_dry_run kubeadm
   fi
@@ -203,7 +204,7 @@ check_kubeadm() {
   fi
 }
 
-# check_writable PATH...: also root cannot write a file that is immutable, or on a read-only file system.
+# check_writable PATH...: reports paths that even root cannot write: immutable, or on a read-only file system.
 check_writable() {
   for path in "$@"; do
     if [ -e "$path" ] && [ ! -w "$path" ]; then

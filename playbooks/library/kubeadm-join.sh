@@ -1,8 +1,8 @@
 # shellcheck shell=sh disable=SC2153,SC2154  # ENDPOINT is an input. files.sh sets $work, and etcd.sh $etcd_status.
-# Lets a node leave its kubeadm cluster and join it again. It needs kubeadm.sh, kubeadm-checks.sh and etcd.sh.
+# Resets a node and joins it to its kubeadm cluster again. It needs kubeadm.sh, kubeadm-checks.sh and etcd.sh.
 #
-# The reset deletes what the node joined with. The folder /var/lib/evenkeel/joined-with keeps it until the node has
-# joined again, also from one run to the next.
+# `kubeadm reset` deletes the node's join settings. They are saved in /var/lib/evenkeel/joined-with until the node has
+# joined again, even across runs.
 
 has_joined() { [ -e "/var/lib/evenkeel/joined-$RUN_ID" ]; }
 
@@ -11,7 +11,8 @@ is_reset() {
     [ ! -e /etc/kubernetes/manifests/kube-apiserver.yaml ]
 }
 
-# Prints the flags of kubeadm-flags.env as --NAME=VALUE. If kubeadm cannot write a part again, it prints that and fails.
+# Prints the flags of kubeadm-flags.env as --NAME=VALUE. If kubeadm could not restore an entry, prints that entry and
+# fails.
 flags_to_keep() (
   refuse() { printf '%s\n' "$1" && exit 1; }
   flags=/var/lib/kubelet/kubeadm-flags.env pairs=
@@ -73,7 +74,7 @@ check_machine_can_join() {
   check_free_space /var/lib/evenkeel 1
   check_writable /etc/kubernetes /etc/kubernetes/*.conf /etc/kubernetes/manifests/* /var/lib/kubelet \
     /var/lib/kubelet/config.yaml /var/lib/kubelet/kubeadm-flags.env
-  # The reset frees the ports, files and folders, and only the control plane needs a certain size.
+  # Ignore used ports, files and folders, because the reset frees them. Workers have no minimum for CPUs or memory.
   expected='Port-|FileAvailable|DirAvailable'
   if [ "$ROLE" = worker ]; then expected="$expected|NumCPU|Mem"; fi
   socket=$(cri_socket)
@@ -88,7 +89,7 @@ check_endpoint() {
       "install both, or check the two values yourself"
     return 0
   fi
-  # kubectl asks for a name if it has none, and the API server ignores it.
+  # Without a user name, kubectl prompts for one. The API server ignores these dummy credentials.
   if ! kubectl --kubeconfig /dev/null --server "https://$ENDPOINT" --insecure-skip-tls-verify --username none \
     --password none --request-timeout 10s get --raw /api/v1/namespaces/kube-public/configmaps/cluster-info \
     >"$work/info" 2>"$work/error"; then
@@ -116,7 +117,8 @@ KUBECONFIG
   kubectl --kubeconfig "$work/kubeconfig" --cache-dir "$work/cache" --request-timeout 10s "$@"
 }
 
-# Preflight has no secrets, so `prepare` tries them. Only a clear refusal counts: a reinstalled machine cannot ask.
+# Tests the secrets in `prepare`, because preflight does not get them. Only an explicit rejection is an error, because a
+# reinstalled machine lacks the CA certificate for this request.
 try_secrets() {
   make_work_folder
   if [ "$ROLE" != worker ] && [ -z "$CERTIFICATE_KEY" ]; then
@@ -205,8 +207,8 @@ join_node() {
   rm -r "$kept"
 }
 
-# A new member is first a learner, without a vote. It must catch up and be promoted, and kubeadm may have done this. A
-# learner cannot promote itself, so this asks the other members. They refuse until it has caught up.
+# Waits until the new etcd member is a voting member. It joins as a learner, which cannot promote itself. Unless kubeadm
+# has promoted it, this asks the other members, which refuse until it has caught up.
 wait_for_etcd_vote() {
   manifest=/etc/kubernetes/manifests/etcd.yaml
   [ -e "$manifest" ] || return 0

@@ -1,8 +1,8 @@
 # shellcheck shell=sh disable=SC2154  # files.sh and kubeadm.sh set $work and $kubectl.
 # Finds the settings that a kubeadm upgrade would discard. It needs kubeadm.sh and settings.sh.
 #
-# kubeadm writes the static pods, the kubelet's config.yaml and its two add-ons anew from its ConfigMaps and patches.
-# Here its dry run writes them into a temporary folder, and the result is compared with what is in use.
+# kubeadm regenerates the static pods, the kubelet's config.yaml and its two add-ons from its ConfigMaps and patches.
+# These functions generate the same files in a dry run, and compare them with the files in use.
 
 # For the preflight of every role, after view_packages.
 check_kept_settings() {
@@ -23,7 +23,7 @@ check_kept_settings() {
 # settings_unknown COMPONENT CAUSE FIX. The errors of kubeadm and kubectl are not shown, because they can quote values.
 settings_unknown() { report_unknown "$1/settings" "cannot tell which settings an upgrade would discard: $2" "$3"; }
 
-# settings_refused COMPONENT CONFIGMAP
+# settings_refused COMPONENT CONFIGMAP: reports that kubeadm rejects the ConfigMap or the patches.
 settings_refused() {
   settings_unknown "$1" "kubeadm does not accept the ConfigMap $2${PATCHES:+, or the patches in $PATCHES}" \
     "check the ConfigMap with \`kubeadm config validate\`${PATCHES:+, and the syntax of the files in $PATCHES}"
@@ -53,8 +53,8 @@ settings_choose_programs() {
   return 1
 }
 
-# Writes cluster.json, and defaults.json without the extra flags, volumes and variables. Both name a folder without
-# certificates, because `kubeadm init` refuses to work where it finds a CA without its key, as on a worker.
+# Writes cluster.json, and defaults.json without the extra flags, volumes and variables. Both use a dummy certificate
+# folder, because `kubeadm init` fails if it finds a CA without its key, as on a worker.
 settings_read_cluster() {
   changes="{\"kubernetesVersion\": \"$version\", \"certificatesDir\": \"/unused-pki\"}"
   if ! cluster_settings >cluster.yaml 2>/dev/null || ! settings_json cluster.yaml "$changes" >cluster.json; then
@@ -69,7 +69,8 @@ settings_read_cluster() {
   if grep -q '^        "external": {' cluster.json; then etcd='{}'; fi
   settings_json cluster.json \
     "{\"apiServer\": $none, \"controllerManager\": $none, \"scheduler\": $none, \"etcd\": $etcd}" >defaults.json
-  # An upgrade takes the node's address from this annotation. A worker has none, and its file is the same for any.
+  # An upgrade takes the node's address from this annotation. A worker has none, and its config.yaml does not depend on
+  # it.
   endpoint=$(settings_json "$manifests/kube-apiserver.yaml" |
     sed -n 's/.*kube-apiserver.advertise-address.endpoint": "\(.*\)".*/\1/p')
   address=$(printf %s "${endpoint:-192.0.2.1:6443}" | sed 's/:[0-9]*$//' | tr -d '[]')
@@ -89,7 +90,7 @@ settings_render() (
   } >init.yaml
   KUBEADM_INIT_DRYRUN_DIR=$folder "$kubeadm" init phase "$@" --config init.yaml --dry-run >"$folder/output" \
     2>/dev/null || exit 1
-  # An older kubeadm makes a folder of its own there.
+  # Older versions of kubeadm write into a subfolder.
   find "$folder" -mindepth 2 -type f -exec mv {} "$folder" \;
   find "$folder" -type f -exec sed -i "s|/unused-pki|${pki:-/etc/kubernetes/pki}|g" {} +
 )
@@ -102,7 +103,8 @@ settings_render_all() (
   if [ -n "$PATCHES" ]; then settings_render patched "$PATCHES" "$files" "$@"; else cp -R configured/. patched; fi
 )
 
-# settings_compare COMPONENT FILE NAME [PLACE]: FILE is in use, and NAME is its counterpart in the three folders.
+# settings_compare COMPONENT FILE NAME [LABEL]: compares the FILE in use with the file NAME in the three rendered
+# folders.
 settings_compare() {
   if ! settings_json "$2" >present.json; then
     settings_unknown "$1" "${4:-$2} is missing, or is not valid YAML" "repair the file"
@@ -147,14 +149,14 @@ settings_check_kubelet() {
     settings_refused kubelet "kubeadm-config or kubelet-config"
     return 0
   fi
-  # The runtime's socket is a setting of the node. It stays if a flag has it, or kubeadm's file for this node.
+  # The CRI socket is a per-node setting. The upgrade keeps it if it is in a flag or in instance-config.yaml.
   case $flags in *--container-runtime-endpoint*) from=$file ;; *) from=/var/lib/kubelet/instance-config.yaml ;; esac
   socket=$(tr -d "\"'" 2>/dev/null <"$from" | sed -n 's/^containerRuntimeEndpoint: *\([^ ]*\).*/\1/p')
   sed -i -E "s#^(containerRuntimeEndpoint:) (\"\"|.*unused.sock.*)\$#\1 \"$socket\"#" ./*/config.yaml
   settings_compare kubelet "$file" config.yaml
 }
 
-# settings_check_addon NAME KIND KEY: KEY is its key in kubeadm-config.
+# settings_check_addon NAME KIND KEY: compares an add-on with kubeadm's version. KEY is its key in kubeadm-config.
 settings_check_addon() {
   if sed -n "/^    \"$3\": {\$/,/^    }/p" cluster.json | grep -q '"disabled": true'; then return 0; fi
   if ! kubectl_as admin get "$2/$1" --ignore-not-found --output json >in-use.json 2>/dev/null ||
@@ -184,7 +186,7 @@ settings_check_addon() {
   settings_compare "$1" in-use.json "$1" "the $2 $1"
 }
 
-# kubeadm keeps the settings in the ConfigMap of kube-proxy, but writes its kubeconfig anew.
+# kubeadm keeps the settings in the ConfigMap kube-proxy, but regenerates the kubeconfig in it.
 settings_check_proxy_server() {
   present=$(grep -o 'server: https://[][A-Za-z0-9.:-]*' addon.yaml | head -n 1)
   next=$(grep -o 'server: https://[][A-Za-z0-9.:-]*' patched/output | head -n 1)

@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154  # files.sh sets $work, $packages and $unsafe.
 # The steps of a kubeadm upgrade, and what its checks share with them. It needs files.sh and packages.sh.
 
-# kubectl_as admin|kubelet ARGUMENT...
+# kubectl_as admin|kubelet ARGUMENT...: runs kubectl in kube-system with admin.conf or kubelet.conf.
 kubectl_as() (
   identity=$1
   shift
@@ -55,8 +55,8 @@ find_kubectl() {
   kubectl version --client >/dev/null 2>&1 || kubectl=$(unpack_program kubectl "$TARGET_VERSION")
 }
 
-# Writes the cluster's settings, with the target version, to $work/target.yaml. Sets $images to the images that the new
-# kubeadm names for them, as far as this node needs them.
+# Writes the cluster's settings, with the target version, to $work/target.yaml. Sets $images to the images that this
+# node needs, as the new kubeadm lists them.
 list_images() {
   cluster_settings >"$work/cluster.yaml" || return 1
   sed "s/^kubernetesVersion:.*/kubernetesVersion: v${TARGET_VERSION#v}/" "$work/cluster.yaml" >"$work/target.yaml"
@@ -88,8 +88,8 @@ remove_bundle() {
   rm -f "$packages/bundle.tar.gz"
 }
 
-# For preflight. Sets $work, and $packages to a view that has the packages of the bundle too. If the bundle is not
-# unpacked on the node yet, $bundle is its path.
+# For preflight. Sets $work, and sets $packages to a temporary folder that also has the packages of the bundle. If the
+# bundle is not unpacked on the node yet, $bundle is its path.
 view_packages() {
   make_work_folder
   check_package_folder
@@ -108,8 +108,8 @@ view_packages() {
 # Prints the names in EXTRA, which are separated by spaces or commas. A rollback installs none of them.
 extra_names() { [ "$UPGRADE_STEP" = back ] || printf '%s\n' "$EXTRA" | tr , ' '; }
 
-# with_package_files COMMAND VERSION NAME...: calls install_files or its check. The files of EXTRA go with each call,
-# because kubeadm needs some of them (cri-tools), and the kubelet others (kubernetes-cni).
+# with_package_files COMMAND VERSION NAME...: calls the command with the files of these packages, and those of EXTRA.
+# EXTRA is always included, because both kubeadm (cri-tools) and the kubelet (kubernetes-cni) have dependencies.
 with_package_files() {
   command=$1 version=${2#v}
   shift 2
@@ -136,15 +136,15 @@ install_new() {
   with_package_files install_files "$TARGET_VERSION" "$@"
 }
 
-# Only a trial has --emulated-version. Every other upgrade removes it, or the new version would stay switched off.
+# Only a trial uses --emulated-version. All other upgrades must remove it, or the new version would act as the old one.
 is_emulation_right() {
   [ "$UPGRADE_STEP" != trial ] || return 1
   settings=$(cluster_settings) || return 1
   case $settings in *emulated-version*) return 1 ;; esac
 }
 
-# Writes the cluster's settings, as this part of the upgrade needs them, to $work/ClusterConfiguration. The API server,
-# the controller manager and the scheduler must behave alike, so all three get the flag or lose it.
+# Writes the cluster's settings to $work/ClusterConfiguration: with --emulated-version for a trial, else without it. The
+# API server, the controller manager and the scheduler must all have the same value.
 write_emulation() {
   cluster_settings >"$work/old" || return 1
   if ! grep --quiet '^apiVersion: kubeadm.k8s.io/v1beta4' "$work/old"; then
@@ -183,7 +183,7 @@ set_emulation() {
 
 is_api_ready() { kubectl_as admin get --raw /readyz >/dev/null; }
 
-# kubeadm changes the API server early, and much after it. So only the mark says that it has ended well.
+# kubeadm upgrades the API server first, and can still fail later. So only the marker file proves a finished upgrade.
 is_control_plane_upgraded() {
   [ "$(cat /var/lib/evenkeel/upgraded 2>/dev/null)" = "$RUN_ID $TARGET_VERSION $UPGRADE_STEP" ] && is_api_ready
 }
@@ -254,8 +254,8 @@ upgrade_control_plane() {
   echo "$RUN_ID $TARGET_VERSION $UPGRADE_STEP" >/var/lib/evenkeel/upgraded
 }
 
-# sort_kubeadm_flags KUBELET: sets $known_flags and $unknown_flags to those of kubeadm-flags.env. With --version a
-# kubelet reads its flags, and does nothing.
+# sort_kubeadm_flags KUBELET: splits the flags of kubeadm-flags.env into $known_flags and $unknown_flags. With
+# --version, a kubelet only parses its flags and exits.
 sort_kubeadm_flags() {
   known_flags='' unknown_flags=''
   flags=$(sed -n 's/^KUBELET_KUBEADM_ARGS="*\([^"]*\)"*$/\1/p' /var/lib/kubelet/kubeadm-flags.env 2>/dev/null || :)
@@ -270,8 +270,8 @@ sort_kubeadm_flags() {
 }
 
 # kubeadm wrote flags that later kubelets refuse: --container-runtime until 1.26, --pod-infra-container-image until
-# 1.34. Only one release of kubeadm takes each of them out, and workers may skip it. The plan knows from these
-# names that the playbook deals with the flags.
+# 1.34. Only one kubeadm release removes each flag, and workers may skip that release. Keep the two flag names in this
+# comment: the planner searches the playbook for them.
 remove_unknown_kubelet_flags() {
   sort_kubeadm_flags kubelet
   [ -n "$unknown_flags" ] || return 0

@@ -63,7 +63,7 @@ leads_to_package() (
   exit 1
 )
 
-# check_program_in_use NAME REPORT
+# check_program_in_use NAME REPORT-FUNCTION: reports if the package would not replace the program that is in use.
 check_program_in_use() {
   if path=$(command -v "$1") && ! leads_to_package "$path" "$1"; then
     $2 "$1/path" "the $1 on the PATH is $path, and the package replaces only /usr/bin/$1" \
@@ -76,7 +76,7 @@ check_program_in_use() {
   check_writable "/usr/bin/$1"
 }
 
-# A package replaces the unit's own files without a question, because they are no configuration files.
+# Reports edited unit files. They are not configuration files, so a package overwrites them without asking.
 check_unit_edits() {
   for name in "$@"; do
     if [ "$(package_manager)" = apt ]; then dpkg --verify "$name" || :; else rpm --verify "$name" || :; fi
@@ -130,9 +130,9 @@ kubelet_option() {
     { previous = $0 } END { print value }' "$work/arguments"
 }
 
-# try_kubelet PROGRAM ARGUMENT...: prints why that kubelet would not start with the unit's arguments and these, or
-# nothing. A kubelet that must watch a lock file, and gets none, ends after it has checked its flags and settings. It
-# gets folders of its own and no runtime, so it cannot reach the node's pods.
+# try_kubelet PROGRAM ARGUMENT...: prints why this kubelet would not start with the unit's arguments plus the given
+# ones. With --exit-on-lock-contention and no lock file, a kubelet validates its flags and settings, and then exits. It
+# gets temporary folders and no runtime, so it cannot affect the node's pods.
 try_kubelet() (
   program=$1
   shift
@@ -147,7 +147,8 @@ try_kubelet() (
     grep -q 'no lock file specified' "$work/error" || last_error <"$work/error" | sed 's/^$/it ends without a message/'
 )
 
-# Prints the settings file of the next start. kubeadm writes its own anew, so its dry run shows what will be in it.
+# Prints the path of the kubelet's future config file. If kubeadm regenerates that file, this is the result of its dry
+# run.
 next_kubelet_settings() (
   file=$(kubelet_option --config)
   if [ "$(readlink -f "${file:-/}")" = "$(readlink -f /var/lib/kubelet/config.yaml)" ] &&
@@ -157,14 +158,14 @@ next_kubelet_settings() (
   echo "$file"
 )
 
-# kubelet_setting KEY SETTINGS: prints a value of one word. The files of --config-dir come after the settings file.
+# kubelet_setting KEY SETTINGS: prints a one-word value. The files of --config-dir override the settings file.
 kubelet_setting() (
   folder=$(kubelet_option --config-dir)
   cat "$2" ${folder:+"$folder"/*.conf} 2>/dev/null | tr -d "\"'" |
     sed -n "s/^[^#]*$1: *\([^ ,}]*\).*/\1/p" | tail -n 1
 )
 
-# check_swap SETTINGS: swap that was switched on after the kubelet's start stops only its next start.
+# check_swap SETTINGS: a running kubelet does not notice that swap was enabled, but its next start fails.
 check_swap() {
   [ "$(wc -l </proc/swaps)" -gt 1 ] || return 0
   flag=$(sed -n 's/^--fail-swap-on=//p' "$work/arguments" | tail -n 1)
@@ -187,7 +188,8 @@ check_policy() {
   fi
 }
 
-# check_needed_files SETTINGS: the kubelet opens these only at its start, and later than try_kubelet lets it run.
+# check_needed_files SETTINGS: reports missing files that the kubelet needs to start. try_kubelet exits too early for
+# this.
 check_needed_files() {
   for names in client-ca-file:clientCAFile tls-cert-file:tlsCertFile tls-private-key-file:tlsPrivateKeyFile \
     resolv-conf:resolvConf image-credential-provider-config: image-credential-provider-bin-dir: \
@@ -230,7 +232,7 @@ check_kubelet() {
   view_packages
   check_kubelet_files
   check_program_in_use kubeadm report_problem
-  # A rollback must not wait for what it does not need.
+  # A rollback does not change the kubelet, so the remaining checks must not block it.
   [ "$UPGRADE_STEP" != back ] || return 0
   check_program_in_use kubelet report_problem
   check_program_in_use kubectl report_warning

@@ -3,17 +3,17 @@
 #
 # apt.sh and rpm.sh have the same functions for each format (deb, rpm), and these for each manager (apt, dnf, zypper):
 #
-#   MANAGER_use_files          the files in $scratch/offered are the only source from now on
-#   MANAGER_use_copy           it works on a copy of its lists from now on, so the machine does not change
-#   MANAGER_refresh            reads the lists of all sources again, and fails if one is away
-#   MANAGER_simulate REQUEST   prints lines `install NAME VERSION`, `remove NAME` and `download MIB`
-#   MANAGER_stuck              prints why updates cannot be installed, unless a hold is the reason
-#   MANAGER_rehearse REQUEST   downloads the packages, and fails if their files are in conflict
-#   MANAGER_apply REQUEST      installs them
+#    MANAGER_use_files          makes the files in $scratch/offered the only source
+#    MANAGER_use_copy           switches to a copy of the package lists, so that the machine does not change
+#    MANAGER_refresh            updates the package lists, and fails if a source is unreachable
+#    MANAGER_simulate REQUEST   prints lines `install NAME VERSION`, `remove NAME` and `download MIB`
+#    MANAGER_stuck              prints why updates cannot be installed, unless a hold is the reason
+#    MANAGER_rehearse REQUEST   downloads the packages, and fails if their files conflict
+#    MANAGER_apply REQUEST      installs the packages
 #
 # A REQUEST is `upgrade`, or `install` with files or packages. A function that fails writes the reason to stderr.
 
-# Prints apt, dnf or zypper. Each can be installed on a system that it does not manage: then its database is empty.
+# Prints apt, dnf or zypper. If apt is installed too, dnf or zypper counts only if the RPM database has packages.
 package_manager() (
   for name in dnf zypper; do
     command -v $name >/dev/null || continue
@@ -50,7 +50,7 @@ package_file() (
   architectures=$("${format}_architectures")
   for file in "${packages:?}/$1"[_-]"${2#v}"[_-]*."$format"; do
     [ -e "$file" ] || continue
-    # The name counts too, so that a damaged file is reported as damaged, and not as missing.
+    # Also match by file name, so that a damaged file is reported as damaged, and not as missing.
     inside=$("${format}_describe" "$file" 2>/dev/null | cut -d ' ' -f 3)
     for architecture in $architectures; do
       case "$inside $file" in "$architecture "* | *[._]"$architecture.$format") printf '%s\n' "$file" ;; esac
@@ -64,7 +64,8 @@ package_file() (
 # installed_version NAME: prints nothing unless the package is wholly installed and configured.
 installed_version() { "$(package_format)_installed" "$1"; }
 
-# package_installed NAME VERSION: fails also while the holds of an interrupted step are not set again.
+# package_installed NAME VERSION: true if that version is installed, and no holds of an interrupted step remain to
+# restore.
 package_installed() (
   [ ! -e /var/lib/evenkeel/holds ] || exit 1
   for version in $(installed_version "$1"); do
@@ -79,10 +80,10 @@ is_version() { case $1 in "${2#v}" | "${2#v}"-* | *:"${2#v}" | *:"${2#v}"-*) ;; 
 # package_owner PATH: prints the package that has the file, or fails.
 package_owner() { "$(package_format)_owner" "$1"; }
 
-# extract_package FILE FOLDER
+# extract_package FILE FOLDER: unpacks the package without installing it.
 extract_package() { mkdir -p "$2" && "$(package_format)_extract" "$1" "$2"; }
 
-# hold_packages NAME...: no normal update changes them. With dnf, the line `exclude` of their repository does that.
+# hold_packages NAME...: excludes the packages from normal updates. With dnf, `exclude` in their repository does that.
 hold_packages() {
   case $(package_manager) in
   apt) wait_for_lock && apt-mark hold "$@" ;;
@@ -90,7 +91,7 @@ hold_packages() {
   esac
 }
 
-# Prints `NAME VERSION ARCHITECTURE FILE` for each package in $packages whose head can be read.
+# Prints `NAME VERSION ARCHITECTURE FILE` for each package in $packages whose header is readable.
 folder_index() (
   for file in "${packages:?}"/*."$format"; do
     if head=$("${format}_describe" "$file" 2>/dev/null); then printf '%s %s\n' "$head" "$file"; fi
@@ -114,7 +115,8 @@ install_files() (
   use_package_folder && apply_request install "$@"
 )
 
-# apply_request REQUEST: configuration files that people have changed stay, and the run names the new ones.
+# apply_request REQUEST: installs the packages. Keeps edited configuration files, and prints a notice for each new
+# version.
 apply_request() {
   wait_for_lock || return
   "${manager}_apply" "$@" || return
@@ -137,8 +139,8 @@ lock_holder() (
   done | head -n 1
 )
 
-# wait_for_lock [since-its-start]: waits up to LOCK_WAIT seconds for another package manager to end. A check does not
-# wait so long for one that has already been running that long.
+# wait_for_lock [since-its-start]: waits up to LOCK_WAIT seconds for another package manager to exit. With the argument,
+# the time counts from the start of that process, so that checks finish sooner.
 wait_for_lock() (
   format=$(package_format) start=$(date +%s)
   while process=$("${format}_lock_holder") && [ -n "$process" ]; do
@@ -155,7 +157,7 @@ wait_for_lock() (
   done
 )
 
-# The rest is for preflight.
+# The functions below are for preflight.
 
 # Reports what would stop any installation.
 check_package_manager() (
@@ -236,10 +238,10 @@ check_request() (
   check_offered_files || exit 0
   mib=$(sed -n 's/^download //p' "$scratch/changes")
   if [ "${mib:-0}" -gt 0 ]; then check_free_space /var/cache "$mib" && check_free_space /usr "$mib"; fi
-  # A check should take seconds. `prepare` does the same with any size, also before the first node leaves service.
+  # Skip large downloads to keep the check fast. `prepare` runs the same test for any size, before the first drain.
   [ "${mib:-0}" -le 200 ] || exit 0
   "${manager}_rehearse" "$@" >/dev/null 2>"$scratch/reason" || report_refusal
-  # rpm counts the space itself.
+  # rpm checks the free space itself.
   if [ "$format" = deb ]; then deb_check_space; fi
 )
 
@@ -254,7 +256,7 @@ check_offered_files() (
   exit $code
 )
 
-# A kernel's scripts make its initial RAM disk, so no package knows that size. It is about that of the present one.
+# The initramfs is generated during installation, so its size is unknown. Estimate it from the existing files in /boot.
 check_room_for_kernel() (
   mib=0
   for pattern in 'vmlinu*' 'initr*'; do

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Every preflight script has these functions. They print the lines that Evenkeel reads.
 
-# report_line FIELD...: a field must stay in its line and its column, so control characters become spaces.
+# report_line FIELD...: prints one tab-separated line. Control characters in a field become spaces.
 report_line() (
   line=evenkeel-check
   for field in "$@"; do line=$line$(printf '\t')$(printf %s "$field" | LC_ALL=C tr '\000-\037' ' '); done
@@ -11,10 +11,10 @@ report_line() (
 # report_problem CODE TEXT FIX: the work would fail on this machine, or lose something.
 report_problem() { report_line problem "$@"; }
 
-# report_unknown CODE TEXT FIX: the script could not find out.
+# report_unknown CODE TEXT FIX: the check could not be completed.
 report_unknown() { report_line unknown "$@"; }
 
-# report_warning CODE TEXT FIX: the work can be done, and people should know this before.
+# report_warning CODE TEXT FIX: the maintenance can run, but the user should know this first.
 report_warning() { report_line warning "$@"; }
 
 # report_file NAME present|missing: the work needs this file.

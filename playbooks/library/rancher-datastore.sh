@@ -57,8 +57,8 @@ take_datastore_snapshot() {
   if [ "$datastore" = etcd ]; then take_etcd_snapshot; else copy_sqlite; fi
 }
 
-# A copy of a database that is being written may be broken, so the server stops for it. Containers keep running. The
-# token is needed to read the copy. A repeated step keeps the first copy, and starts a server that was left stopped.
+# Stops the server during the copy, because a copy of a live database may be corrupt. Containers keep running. A restore
+# also needs the token. A repeated step keeps the first copy, and starts a server that was left stopped.
 copy_sqlite() (
   umask 077
   copy=$SNAPSHOT_DIR/sqlite-$RUN_ID-before-v${TARGET_VERSION#v}

@@ -39,7 +39,7 @@ find_installation() {
   case $product:$program in
   *: | rke2:*/bin/rke2) ;;
   rke2:*) program=$PREFIX/bin/rke2 ;;
-  # A script has started k3s, and the running process is the copy that k3s unpacks for itself.
+  # A wrapper script has started k3s. The running process is only a copy that k3s has unpacked, so use the PATH.
   k3s:*/data/*/bin/k3s*) program=$(command -v k3s) || program= ;;
   esac
   data=$(rancher_setting data-dir)
@@ -52,7 +52,7 @@ find_installation() {
   esac
 }
 
-# program_version PROGRAM: the program prints "NAME version v1.36.2+k3s1 (1a2b3c4d)", with the name of its own file.
+# program_version PROGRAM: prints the version from output such as "NAME version v1.36.2+k3s1 (1a2b3c4d)".
 program_version() { "$1" --version 2>/dev/null | sed -n '1s/^[^ ]* version \(v[^ ]*\).*/\1/p'; }
 
 # is_target VERSION: the target may lack the part after the +.
@@ -60,8 +60,9 @@ is_target() { case $1 in "v${TARGET_VERSION#v}" | "v${TARGET_VERSION#v}+"*) ;; *
 
 has_new_program() { is_target "$(program_version "$program")"; }
 
-# Sets $release to the folder with the files of the target version, and $main and $sums to the names of two of them.
-# The files have the same names in every release, so each version has a folder. One version may be in $packages itself.
+# Sets $release to the folder of the target version, $main to the name of its binary or archive, and $sums to the name
+# of its checksum file. File names are equal in all releases, so each version has a subfolder. A single version may also
+# be directly in $packages.
 find_release() {
   release=$packages
   for folder in "$packages"/*/; do
@@ -82,7 +83,7 @@ find_release() {
   if [ "$sums" = sha256sum-amd64.txt ]; then sums=sha256sum-$architecture.txt; fi
 }
 
-# shown FILE: the path of a file of the release, as people know it.
+# shown FILE: prints the path of a release file below PACKAGE_DIR, for messages.
 shown() { echo "$PACKAGE_DIR${release#"$packages"}/$1"; }
 
 # Prints the names of the release's image archives for this machine. The files that end with .txt only list images.
@@ -102,11 +103,12 @@ listed_sum() { tr -d '\r*' <"$release/$sums" | awk -v name="$1" '$2 == name { pr
 
 has_listed_sum() { [ "$(sha256sum <"$release/$1" | cut -d ' ' -f 1)" = "$(listed_sum "$1")" ]; }
 
-# unpacker ARCHIVE: ctr reads no compressed archives (github.com/containerd/containerd/issues/9981).
+# unpacker ARCHIVE: prints the decompressor. ctr cannot read compressed archives
+# (github.com/containerd/containerd/issues/9981).
 unpacker() { case $1 in *.zst) echo zstd ;; *.gz) echo gzip ;; *) echo cat ;; esac; }
 
-# unpack_release FOLDER: checks the release and unpacks it; the program is FOLDER/bin/PRODUCT. Otherwise it prints why
-# not, and ends with 3 for another version, or with 1.
+# unpack_release FOLDER: verifies and unpacks the release, so that the program is FOLDER/bin/PRODUCT. On failure, prints
+# the reason and returns 3 for a wrong version, or else 1.
 unpack_release() (
   for file in "$main" "$sums"; do
     if [ ! -f "$release/$file" ]; then echo "$(shown "$file") is missing"; return 1; fi
@@ -142,7 +144,7 @@ check_installation() {
 
 check_release() {
   check_package_folder
-  # Root would start a program from this folder.
+  # Stop if other users can change the folder, because the check runs a program from it as root.
   [ -z "$(unsafe_path "$(package_folder)")" ] || return 0
   find_release
   make_work_folder
@@ -162,7 +164,8 @@ check_release() {
 }
 
 check_image_archives() {
-  # The program unpacks its tools into the data folder. An image needs about three times its archive, and a copy of it.
+  # Allow 500 MiB for the tools that the program unpacks. Each archive is copied, and unpacks to about three times its
+  # size.
   mib=500
   for file in $(image_archives); do
     report_file "$wanted/$file" present
@@ -213,8 +216,8 @@ bring_image_archives() {
   done
 }
 
-# Renaming is atomic, and the program comes last, so an interrupted replacement is repeated. With SELinux, pods fail if
-# the program lacks the label of a container runtime. So it gets the old one's label, or the one that the policy names.
+# Replaces the program last, with an atomic rename, so that an interrupted step is repeated. With SELinux, pods fail if
+# the program lacks the container runtime label. So it gets the label of the old program, or that of the policy.
 replace_program() {
   require_release
   new=${program%/*}/.$product-new
@@ -228,7 +231,7 @@ replace_program() {
   esac
 }
 
-# replace_rke2_files FROM PREFIX: the units and the uninstall script in the archive name /usr/local.
+# replace_rke2_files FROM PREFIX: installs all files except the program, and replaces /usr/local in them with PREFIX.
 replace_rke2_files() (
   umask 022
   cd "$1" || return

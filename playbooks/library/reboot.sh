@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Whether a reboot is due, and whether the machine will come back from it. Needs no other file, because the
-# program's facts about a node ask reboot_reason too.
+# Detects whether a reboot is needed, and whether the machine will boot again. This file must not depend on other files,
+# because Evenkeel also calls reboot_reason when it collects facts about a node.
 
 # Prints why the machine needs a reboot, or nothing.
 reboot_reason() (
@@ -13,11 +13,11 @@ reboot_reason() (
   { new_kernel; other_default_kernel; new_core_package; old_code_in_use; dnf_wants_reboot; } 2>/dev/null | head -n 1
 )
 
-# The time is rounded, and moves a little when the clock is set.
+# Adds 2 seconds, because the boot time is rounded and shifts slightly when the clock is set.
 boot_time() { echo $(($(sed -n 's/^btime //p' /proc/stat) + 2)); }
 
-# A kernel counts only if it came since the boot. Some systems have a second one that they never boot: Raspberry Pi OS
-# has one for each model. An update may also replace the running kernel under the same name.
+# Only kernels that were installed since the boot count, because some systems have kernels that they never boot.
+# Raspberry Pi OS has one for each model. An update may also replace the running kernel under the same name.
 new_kernel() {
   stat -c '%Z %n' /boot/vmlinuz-* /boot/Image-* | grep -v rescue | while read -r changed file; do
     [ "$changed" -gt "$(boot_time)" ] || continue
@@ -26,7 +26,7 @@ new_kernel() {
   done
 }
 
-# grubby says which kernel the next boot uses. Without it, that is the newest package of the running kernel's name.
+# Asks grubby for the default kernel. Without grubby, assumes the newest version of the running kernel's package.
 other_default_kernel() {
   next=$(grubby --default-kernel | sed -n 's,.*/vmlinuz-,,p')
   running=/lib/modules/$(uname -r)/vmlinuz
@@ -37,8 +37,8 @@ other_default_kernel() {
   if [ -n "$next" ] && [ "$next" != "$(uname -r)" ]; then echo "the next boot uses the kernel $next"; fi
 }
 
-# Every process uses these, or only a boot loads them. Debian does not ask for a reboot after their updates, and small
-# installations of Red Hat's family have no program that would.
+# Updates of these packages take full effect only after a reboot. Debian does not request one for them, and minimal Red
+# Hat systems lack `needs-restarting`.
 new_core_package() {
   {
     for name in libc6 systemd dbus dbus-broker intel-microcode amd64-microcode linux-firmware; do
@@ -49,18 +49,18 @@ new_core_package() {
   } | awk -v booted="$(boot_time)" '$1 ~ /^[0-9]+$/ && $1 > booted { print $2 " was updated since the last boot" }'
 }
 
-# The programs that run the containers keep a library or a binary that an update has replaced.
+# Finds a kubelet or container runtime that still uses a library or binary which an update has replaced.
 old_code_in_use() {
   grep -lxE 'kubelet|containerd|dockerd|crio' /proc/[0-9]*/comm | cut -d / -f 3 | while read -r process; do
-    # The same programs may run inside a container.
+    # Skip processes that run inside a container.
     [ "$(stat -L -c %d:%i "/proc/$process/root")" = "$(stat -L -c %d:%i /)" ] || continue
     sed -En "s,.* (/(usr|lib|lib64|s?bin)/.*) \(deleted\)$,$(cat "/proc/$process/comm") still uses the old \1,p" \
       "/proc/$process/maps"
   done
 }
 
-# The program is in an extra package, and dnf 5 has only the command. Both also end with 1 when they fail, so their
-# words count.
+# `needs-restarting` is an optional program, and in dnf 5 only a subcommand. Both also exit with 1 on errors, so this
+# reads their output instead.
 dnf_wants_reboot() {
   {
     timeout 20 needs-restarting -r
@@ -115,7 +115,7 @@ check_fstab() (
   done
 )
 
-# device_exists DEVICE: as /etc/fstab names it. A share of another machine counts as there.
+# device_exists DEVICE: takes a device as written in /etc/fstab. Network shares always count as present.
 device_exists() {
   case $1 in
   UUID=* | LABEL=* | PARTUUID=* | PARTLABEL=*)

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# .rpm files, dnf 4, dnf 5 and zypper. packages.sh says what these functions do, and is the one that calls them.
+# Support for .rpm files, dnf 4, dnf 5 and zypper. packages.sh documents and calls these functions.
 
 rpm_architectures() { rpm --eval '%{_arch}' && echo noarch && rpm --eval '%{_target_cpu}'; }
 
@@ -26,7 +26,7 @@ rpm_installed_paths() { rpm --query --list "$@"; }
 
 rpm_owner() { rpm --query --queryformat 'name %{NAME}\n' --file "$1" 2>/dev/null | sed -n '1s/^name //p' | grep .; }
 
-# dnf 4 and zypper write their process into a file, which stays if they are killed.
+# dnf 4 and zypper use PID files, which remain if they are killed. So this also checks the name of the process.
 rpm_lock_holder() {
   {
     lock_holder "$(rpm --eval '%{_dbpath}')/.rpm.lock" /run/dnf/rpmtransaction.lock \
@@ -37,7 +37,7 @@ rpm_lock_holder() {
   } | head -n 1
 }
 
-# Prints what an interrupted update has left undone. Of kernels and keys, several versions are normal.
+# Prints packages that an interrupted update has left installed twice. Kernels and keys normally have several versions.
 rpm_unfinished() {
   rpm --query --all --queryformat '%{NAME} %{ARCH}\n' | sort | uniq -d | while read -r name _; do
     case $name in gpg-pubkey | kernel* | *-kmp-*) continue ;; esac
@@ -56,8 +56,8 @@ rpm_check_database() {
   check_free_space "$(rpm --eval '%{_dbpath}')" 50
 }
 
-# Makes a repository of the offered files, as createrepo would, which few machines have. Only from a repository does a
-# package manager take just the files that it needs.
+# Builds a repository from the offered files without createrepo, which few machines have. With a repository, the package
+# manager installs only the files that it needs.
 rpm_make_repository() (
   mkdir -p "$scratch/folder/repodata" "$scratch/repositories"
   query='<name>%{NAME}</name><arch>%{ARCH}</arch><version epoch="%{EPOCHNUM}" ver="%{VERSION}" rel="%{RELEASE}"/>\n'
@@ -82,7 +82,7 @@ rpm_make_repository() (
 <repomd xmlns="http://linux.duke.edu/metadata/repo"><data type="primary"><location href="repodata/primary.xml"/>
 <checksum type="sha256">$sum</checksum></data></repomd>
 END
-  # Signatures are checked if the machine wants that for local files.
+  # Check signatures only if dnf is configured to check them for local files.
   signed=$(grep -Eics '^localpkg_gpgcheck *= *(1|true|yes)' /etc/dnf/dnf.conf || :)
   printf '%s\n' '[evenkeel]' name=evenkeel "baseurl=file://$scratch/folder" "gpgcheck=${signed:-0}" repo_gpgcheck=0 \
     module_hotfixes=1 skip_if_unavailable=0 >"$scratch/repositories/evenkeel.repo"
@@ -106,8 +106,8 @@ rpm_lines_as_xml() {
       print "/>" }'
 }
 
-# dnf with the options that dnf_use_files or dnf_use_copy have set. A source that is away is a failure, unless its own
-# settings say otherwise. Lists do not expire, so a step installs what `prepare` has downloaded and tested.
+# Runs dnf with the options that dnf_use_files or dnf_use_copy have set. An unreachable source is an error, unless its
+# own settings allow that. Metadata does not expire, so a step installs what `prepare` has downloaded and tested.
 dnf_call() (
   if [ "$1" = install ]; then
     # Many repositories exclude the packages of Kubernetes, or a version lock holds them.
@@ -148,7 +148,7 @@ dnf_use_own_cache() {
   dnf_options="--setopt=cachedir=$scratch/cache --setopt=system_cachedir=$scratch/cache"
 }
 
-# Amazon Linux 2023 keeps to the release of its image, and finds no updates until people name another one.
+# Amazon Linux 2023 is locked to the release of its image, and finds no updates until the user names another release.
 dnf_refresh() (
   if [ -z "${RELEASE-none}" ] && [ ! -e /etc/dnf/vars/releasever ] &&
     grep -qs '^PRETTY_NAME="Amazon Linux 2023' /etc/os-release; then
@@ -162,7 +162,7 @@ dnf_refresh() (
 
 dnf_dry() { dnf_call "$@" --setopt=logdir="$scratch/log"; }
 
-# With --assumeno, dnf fails also if all is well. Its table has a long name in a line of its own.
+# With --assumeno, dnf exits with an error even if the transaction is valid. Its table wraps after a long package name.
 dnf_simulate() {
   if ! dnf_dry "$@" --assumeno >"$scratch/output" 2>&1 && ! grep -q '^Operation aborted' "$scratch/output"; then
     dnf_reason >&2
@@ -181,8 +181,8 @@ dnf_stuck() {
   dnf_simulate upgrade --best >/dev/null 2>&1 || grep -Eq 'filtered out|excluded' "$scratch/output" || dnf_reason
 }
 
-# A check must not import the key of a repository. So it answers only dnf's first question, and tests without signatures
-# if there is a second one.
+# A check must not import a repository's key. So this confirms only dnf's first prompt. If dnf then asks to import a
+# key, the test is repeated without signature checks.
 dnf_rehearse() (
   dnf_keeps=True
   set -- "$@" --setopt=tsflags=test
@@ -207,7 +207,7 @@ zypper_call() (
   upgrade) shift && set -- update --auto-agree-with-licenses ${zypper_mode:-} "$@" ;;
   install)
     shift && set -- install --auto-agree-with-licenses ${zypper_mode:-} ${downgrades:+--oldpackage} "$@"
-    # The packages that people name are changed even if they are locked, and stay locked.
+    # Ignore locks for explicitly named packages. The locks stay in place.
     { cat /etc/zypp/zypp.conf 2>/dev/null || :; printf '[main]\nlocksfile.apply = false\n'; } >"$scratch/zypp.conf"
     export ZYPP_CONF="$scratch/zypp.conf"
     ;;
@@ -253,7 +253,7 @@ zypper_simulate() (
     changes && /^<solvable .*"package"/ { print "install", value("name"), value("edition") }' "$scratch/output"
 )
 
-# zypper also keeps back an update of another vendor, which is no fault.
+# zypper also keeps back updates from another vendor. That is normal, so only missing dependencies are reported.
 zypper_stuck() (
   zypper_dry list-updates --all | awk -F ' *[|] *' '$1 == "v" { print $3 "=" $5 }' | while read -r package; do
     if ! grep -qxF "install ${package%%=*} ${package#*=}" "$scratch/changes"; then

@@ -27,8 +27,8 @@ with_docker_versions() (
   "$@"
 )
 
-# Sets $file to the package that Evenkeel has sent, and $packages to its folder. A package manager knows a file by the
-# ending of its name.
+# Sets $file to a link to the uploaded package, and $packages to its folder. The link has the extension .deb or .rpm,
+# which package managers require.
 find_containerd_package() {
   make_work_folder
   packages=${work:?}
@@ -57,7 +57,7 @@ check_containerd_package() {
   case $(installed_version "$PACKAGE" | sed 's/^[0-9]*://')/${VERSION#*:} in 1.*/[2-9].*) check_deprecations ;; esac
 }
 
-# check_containerd_settings PROGRAM: the new program reads the configuration that the service has now.
+# check_containerd_settings PROGRAM: checks that the new containerd accepts the service's current configuration.
 check_containerd_settings() (
   settings=$(unit_option containerd --config)
   [ -n "$settings" ] || settings=$(unit_option containerd -c)
@@ -65,7 +65,7 @@ check_containerd_settings() (
     report_problem containerd-does-not-run "the new containerd does not run here: $(as_one_line <"$work/reason")" \
       "bring the package for this release of the operating system"
   elif ! "$1" ${settings:+--config "$settings"} config dump >"$work/dump" 2>"$work/reason"; then
-    # Its last line is the error. Others may quote the file, which can have passwords.
+    # Show only the last line, which is the error. Other lines may quote passwords from the file.
     report_problem containerd-settings \
       "the new containerd refuses ${settings:-/etc/containerd/config.toml}: $(tail -n 1 "$work/reason" | as_one_line)" \
       "correct the file, so that both versions accept it"
@@ -77,7 +77,7 @@ check_containerd_settings() (
   fi
 )
 
-# The running containerd knows which old features it has used. containerd 2 has lost some of them.
+# Asks the running containerd which deprecated features it has used. containerd 2 has removed some of them.
 check_deprecations() (
   if ! ctr deprecations list --format json >"$work/deprecations" 2>/dev/null; then
     report_unknown containerd-deprecations "\`ctr deprecations list\` fails, so old features in use are not known" \

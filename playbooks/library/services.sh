@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# Services of systemd.
+# Functions for systemd services.
 
-# wait_until_stable UNIT...: fails unless all units keep their process for five seconds, within a minute. systemd starts
-# a program that ends at once again and again, and each time calls it active for a moment.
+# wait_until_stable UNIT...: waits up to a minute until all units keep the same process for five seconds. `is-active` is
+# not enough, because a unit in a crash loop is briefly active after each restart.
 wait_until_stable() (
   for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do
     before=$(systemctl show --property MainPID "$@")

@@ -3,7 +3,7 @@
 # In awk, the parameters after the wide gap are local variables.
 
 # list_settings COMPONENT FILE: prints a line for each setting, with tabs between these columns:
-#   name, value for the comparison, value as JSON, a patch before and after the value, entry for extraVolumes
+#    name, normalized value, JSON value, patch text before the value, patch text after it, entry for extraVolumes
 list_settings() {
   awk -v component="$1" -v file="$2" '
     # Stores each value under its path, as JSON on one line. An empty value counts as absent, except in a label.
@@ -67,13 +67,14 @@ list_settings() {
     function walk(path, name, before, after,    i, key, item, inside, image) {
       for (i = 1; i <= size[path]; i++) {
         key = child[path, i]; item = path SUBSEP key; inside = before "\"" key "\": "
-        # Each release of kubeadm has its own probe addresses. Volumes come with their mounts.
+        # Skip probe addresses, which differ between kubeadm releases, and volumes, which are compared with their
+        # mounts.
         if (key ~ /^(kind|apiVersion|status|creationTimestamp|replicas|httpGet|volumes)$|restartedAt$/) continue
         if (item == SUBSEP "metadata" && json["", "kind"] != "\"Pod\"") continue
         if (key == "command" || key == "args") flags(item)
         else if (key ~ /^(containers|env|volumeMounts|ports)$/) list(item, key, before, after)
         else if (key == "image") {
-          # The upgrade is meant to change the tag.
+          # Ignore the tag, because the upgrade is expected to change it.
           image = bare(json[item]); sub(/(:[^:\/@]*)?(@.*)?$/, "", image); show("image", image, "\"" image "\"")
         } else if (json[item] ~ /^\{/) walk(item, name key ".", inside "{", "}" after)
         else show(name key, canonical(name, bare(json[item])) ".", json[item], inside, after)
@@ -107,7 +108,7 @@ report_lost_settings() {
   for side in $sides; do list_settings "$1" "$side.json" >"$side.list"; done
   for side in $sides; do awk -v side="$side" '{ print side "\t" $0 }' "$side.list"; done >settings
   awk -F '\t' -v component="$1" -v place="$2" -v api="$api" -v address="$address" -v is_other_minor="$is_other_minor" '
-    # The playbook sets the emulation. The others differ by how and when kubeadm wrote the file.
+    # Ignore --emulated-version, which the playbook sets, and flags that depend on how and when kubeadm wrote the file.
     $2 ~ /^--(emulated-version|initial-cluster(-state)?)$/ { next }
     ($2 "=" $3) ~ /^--(experimental-)?(initial-corrupt-check=true|watch-progress-notify-interval=5s)$/ { next }
     ($2 "=" $3) == "--feature-gates=InitialCorruptCheck=true" { next }
@@ -180,7 +181,7 @@ report_lost_settings() {
       if (component != "kubelet") return patch("add " text)
       return "add " text " to the ConfigMap kubelet-config for all nodes, or for one node" patch("")
     }
-    # kubeadm mounts the folders with CA certificates that exist at the time, and writes out zeros for the kubelet.
+    # kubeadm itself adds mounts for the existing CA certificate folders, and zero values in the kubelet configuration.
     function is_harmless_addition(name) {
       return is_other_minor || name ~ /^mount.*(ca-certificates|pki\/(ca-trust|tls\/certs))$/ ||
         component == "kubelet" && value["patched", name] ~ /^"?(0|false)"?$/

@@ -3,17 +3,17 @@
 #
 # A script first chooses where the updates come from, with one of the three functions `updates_from_…`.
 
-# The lists are those that the machine has. fetch_updates reads them again.
+# Uses the machine's current package lists. fetch_updates refreshes them.
 updates_from_sources() { open_package_manager; }
 
-# The lists are a new copy, so the machine does not change. Fails if a source is away.
+# Uses a refreshed copy of the package lists, so the machine does not change. Fails if a source is unreachable.
 updates_from_copy_of_sources() {
   open_package_manager
   "${manager:?}_use_copy"
   "${manager}_refresh"
 }
 
-# The updates are in $packages. The packages of Kubernetes may wait there for an upgrade, so they are not offered.
+# Uses the files in $packages. Kubernetes packages are excluded, because they may be stored there for a later upgrade.
 updates_from_folder() {
   [ -n "${packages:-}" ] || find_package_folder
   open_package_manager
@@ -28,11 +28,11 @@ updates_from_folder() {
   if [ "$manager" = apt ]; then new_kernels=$(newer_kernel_packages); fi
 }
 
-# These must not get ahead of the control plane.
+# These packages must not become newer than the control plane.
 kubernetes_packages() { echo 'kubelet|kubeadm|cri-o|rke2-(server|agent|common)'; }
 
-# On Debian and Ubuntu each kernel is a package with a name of its own, so it is no update of an installed one. Prints
-# those in the folder that are newer than all installed ones of their kind, unless a kernel is on hold.
+# Prints the kernel packages in the folder that are newer than the installed ones of their kind, unless a kernel is on
+# hold. On Debian and Ubuntu each kernel version has its own package name, so apt does not treat it as an update.
 newer_kernel_packages() (
   if deb_holds | grep -q '^linux-'; then exit 0; fi
   # The kind is the name without the version: linux-image--amd64.
@@ -56,8 +56,8 @@ updates_are_installed() {
   ! grep -q '^install ' "$scratch/changes"
 }
 
-# answer_whether_needed FUNCTION: the whole of `needed`, with the function that chooses where the updates come from.
-# Ends with 0 if there are updates or a reboot is due, and with 1 only if it is sure that neither is so.
+# answer_whether_needed FUNCTION: implements a playbook's `needed`. FUNCTION is one of the `updates_from_…` functions.
+# Exits with 0 if updates or a reboot are pending, with 1 if certainly not, and with another code on errors.
 answer_whether_needed() {
   # shellcheck disable=SC2016  # A command that fails with 1 would end the script with the answer "no".
   at_exit '[ "$exit_code" != 1 ] || [ -n "${is_sure:-}" ] || exit_code=2'
@@ -75,14 +75,14 @@ answer_whether_needed() {
   exit 1
 }
 
-# Prints the files of the folder that may be updates for this machine, and that the package manager does not get.
+# Prints the package files that may be needed but cannot be used: unreadable, or for the wrong architecture.
 unusable_files() (
   [ -e "$scratch/index" ] || exit 0
   for file in "${packages:?}"/*."$format"; do
     [ -e "$file" ] || continue
     cut -d ' ' -f 4- "$scratch/index" | grep -qxF "$file" || printf '%s\n' "$file"
   done
-  # A folder may serve machines of several architectures. A package that it has only for others was forgotten.
+  # The folder may serve several architectures. Report an installed package only if all its files are for other ones.
   { "${format}_installed_names" | sed 's/^/installed /'; for_this_architecture <"$scratch/index" | sed 's/^/fits /'; } |
     awk 'FILENAME == "-" { seen[$1, $2] = 1; next }
       ("installed", $1) in seen && !(("fits", $1) in seen) && $3 != "src"' - "$scratch/index" | cut -d ' ' -f 4-
@@ -95,7 +95,7 @@ fetch_updates() { with_updates fetch_request; }
 
 install_updates() { with_updates apply_request; }
 
-# For preflight, in place of updates_from_copy_of_sources. Reports a source that is away, and ends the script then.
+# For preflight, in place of updates_from_copy_of_sources. If a source is unreachable, reports it and ends the script.
 check_sources() {
   updates_from_sources
   "${manager}_use_copy"
@@ -110,7 +110,7 @@ check_updates() {
   check_kubernetes_stays
   stuck=$("${manager}_stuck" | as_one_line)
   [ -n "$stuck" ] || return 0
-  # People have put the files into the folder to have them installed. A mirror may be incomplete for some hours.
+  # An unusable update in a folder is a problem, because the user chose it. A mirror may be only temporarily incomplete.
   report=report_warning
   [ ! -e "$scratch/offered" ] || report=report_problem
   $report update-kept-back "an update cannot be installed: $stuck" "bring the packages that it needs too"
