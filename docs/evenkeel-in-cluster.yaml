@@ -1,4 +1,4 @@
-# `evenkeel maintain` in the cluster that it services, with the image of `make packages`.
+# Runs `evenkeel maintain` inside the cluster that it maintains, with the image from `make packages`.
 #
 #   kubectl create namespace evenkeel
 #   kubectl label namespace evenkeel pod-security.kubernetes.io/enforce=restricted
@@ -37,7 +37,7 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: evenkeel}
 subjects: [{kind: ServiceAccount, name: evenkeel, namespace: evenkeel}]
 ---
-# If its node is drained, another pod continues the run from its copy in the cluster.
+# When this pod is evicted, its replacement pod continues the run from the state that is stored in the cluster.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -53,7 +53,7 @@ spec:
       serviceAccountName: evenkeel
       # With the settings of the container, this meets the Pod Security level `restricted`.
       securityContext: {runAsNonRoot: true, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
-      # So that the present step of each node can end.
+      # The grace period lets each node finish its current step.
       terminationGracePeriodSeconds: 900
       containers:
       - name: evenkeel
@@ -61,13 +61,13 @@ spec:
         # If your pods have only IPv6 addresses, listen at "[::]:9464".
         args: [maintain, --config, /etc/evenkeel/evenkeel.yaml, --metrics-listen, "0.0.0.0:9464"]
         ports: [{name: metrics, containerPort: 9464}]
-        # It asks the API server before it listens, and that may take some minutes to fail.
+        # Evenkeel contacts the API server before it listens. That request can take several minutes to fail.
         startupProbe: {httpGet: {path: /healthz, port: metrics}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 300}
-        # This fails only if the program hangs. A restart would not help against an API server that is away, or a halted run.
+        # This probe fails only if the program hangs. A restart would not fix an unreachable API server or a halted run.
         livenessProbe: {httpGet: {path: /healthz, port: metrics}, periodSeconds: 60, timeoutSeconds: 10, failureThreshold: 5}
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
         env:
-        # Its own node comes last.
+        # Evenkeel maintains the node of this pod last.
         - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
         volumeMounts:
         - {name: settings, mountPath: /etc/evenkeel}

@@ -28,11 +28,11 @@ ecs:                              # in place of kubernetes, for AWS ECS on your 
   profile:                        # a profile of the AWS CLI; default: the environment's credentials
   endpoint:                       # default: AWS's own; a URL, for example of a VPC endpoint
 
-balancer:                         # how the load balancer before these hosts is told; default: none
+balancer:                         # how to control the load balancer in front of these hosts; default: none
   via: [lb-1]                     # where the commands run; default: on this machine
-  out: touch /etc/lb/out/$HOST    # sends the host nobody new
-  idle: "! ss -Htn | grep -q $HOST"                     # succeeds when nobody is served there any more
-  in: rm -f /etc/lb/out/$HOST     # sends it users again
+  out: touch /etc/lb/out/$HOST    # stops new connections to the host
+  idle: "! ss -Htn | grep -q $HOST"                     # succeeds when the host has no connections left
+  in: rm -f /etc/lb/out/$HOST     # sends traffic to the host again
   haproxy: /run/haproxy/admin.sock                      # in place of the three commands, for HAProxy
   servers: [web/$HOST]            # with haproxy: the servers, each BACKEND/SERVER
 
@@ -46,7 +46,7 @@ ssh:
   agent: true                     # true: try the keys of your SSH agent first
   knownHosts:
   acceptNewHostKeys: false        # true: trust new servers, and add them to knownHosts
-  jump:                           # servers on the way, first to last, each [USER@]HOST[:PORT]
+  jump:                           # jump hosts, first to last, each [USER@]HOST[:PORT]
   become: sudo                    # sudo | none; ignored if the user is root
   sudoPasswordFile:               # mode 600, the password in its first line; default: sudo needs none
   connectTimeout: 10s
@@ -74,7 +74,7 @@ policy:
   pullImages: true                # true: pull the images of single pods on the next node before they move
   waivers:                        # default: none
     - {rule: bare-pod, subject: shop/debug, until: 2026-12-24, reason: nobody needs it after the move}
-  maxFailures: 1                  # after how many failed nodes nothing new starts
+  maxFailures: 1                  # no new node starts after this many nodes have failed
   onFailure: hold                 # hold | undo
   onDrift: replan                 # replan | halt
   pace: eager                     # eager | wave

@@ -1,9 +1,9 @@
-# Only for Deployments whose new pod starts before the old one stops: with the annotation `evenkeel.io/move: start-first`, or
-# with `policy.startFirst` in the settings file. Apply it in addition to `rbac.yaml`.
+# Only for Deployments whose new pod starts before the old one stops: with the annotation `evenkeel.io/move:
+# start-first`, or with `policy.startFirst` in the settings file. Apply it in addition to `rbac.yaml`.
 #
-#   kubectl apply -f docs/rbac-start-first.yaml
+#    kubectl apply -f docs/rbac-start-first.yaml
 #
-# **This right is as good as cluster administration.** Who can change a Deployment can run any image, with any
+# **This right is equivalent to cluster administration.** A user who can change a Deployment can run any image, with any
 # service account of its namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -1,10 +1,10 @@
-# Only for `evenkeel run --rollback`: it asks the API server, in a dry run, whether all workloads can still make pods. Without it,
-# the command says that it could not check. Apply it in addition to `rbac.yaml`.
+# Only for `evenkeel run --rollback`, which checks in a dry run whether all workloads can still create pods. Without
+# this right, the command says that it could not check. Apply it in addition to `rbac.yaml`.
 #
-#   kubectl apply -f docs/rbac-way-back.yaml
+#    kubectl apply -f docs/rbac-way-back.yaml
 #
-# **This right is as good as cluster administration.** Kubernetes has no right for dry runs only. Who can create pods can
-# run any image, with any service account of their namespace.
+# **This right is equivalent to cluster administration.** Kubernetes has no right for dry runs only. A user who can
+# create pods can run any image, with any service account of their namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -26,18 +26,20 @@ rules:
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses, csinodes]
   verbs: [list, watch]
-# Optional: to know which single pods serve together, to find exceeded quotas, and to warn you of webhooks with a single pod.
+# Optional: to find single pods behind the same Service, exceeded quotas, and webhooks that have only one pod.
 - apiGroups: [""]
   resources: [services, resourcequotas]
   verbs: [list]
 - apiGroups: [admissionregistration.k8s.io]
   resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
   verbs: [list]
-# Optional: to know which nodes have room for ephemeral volumes, and which `ReadWriteOnce` volumes pods on several nodes can share.
+# Optional: to know the storage capacity for ephemeral volumes, and which `ReadWriteOnce` volumes can be on several
+# nodes.
 - apiGroups: [storage.k8s.io]
   resources: [csidrivers, csistoragecapacities]
   verbs: [list]
-# Optional: to know what a VerticalPodAutoscaler gives the next pod, and which workloads an autoscaler scales.
+# Optional: to know the requests that a VerticalPodAutoscaler gives a replacement pod, and which workloads are
+# autoscaled.
 - apiGroups: [autoscaling.k8s.io]
   resources: [verticalpodautoscalers]
   verbs: [list]
@@ -92,7 +94,7 @@ subjects:
   kind: User
   name: evenkeel
 ---
-# The Lease that only one run can hold. Also read: which node leads the control plane.
+# A Lease ensures that only one run is active. Evenkeel also reads the Leases to find the leaders of the control plane.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

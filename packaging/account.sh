@@ -1,4 +1,5 @@
-# The services' own account, and its home for their records and keys. On a node, /var/lib/evenkeel belongs to root's playbooks.
+# Creates the service account, and its home for state and keys. The home is not /var/lib/evenkeel, because playbooks use
+# that folder as root.
 home=/var/lib/evenkeel-service
 old_home=/var/lib/evenkeel
 getent passwd evenkeel >/dev/null || useradd --system --user-group --home-dir "$home" --no-create-home \
@@ -9,7 +10,7 @@ chown root:evenkeel /etc/evenkeel
 has_old_home() { [ "$(getent passwd evenkeel | cut -d: -f6)" = "$old_home" ]; }
 is_of_account() { [ "$(stat --format %U "$1" 2>/dev/null)" = evenkeel ]; }
 
-# Hidden files belong to the home whoever owns them. The links are for settings and records that name the old paths.
+# Moves the account's files and all hidden files to the new home. Symlinks keep the old paths valid.
 move_home() {
     [ -d "$old_home" ] || return 0
     for path in "$old_home"/.[!.]* "$old_home"/*; do

@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
-# Makes a .deb and an .rpm of dist/evenkeel, with a list of what is inside and checksums:  packaging/build.sh
+# Builds a .deb and an .rpm from dist/evenkeel, with an SBOM and checksums.
 #
-# SIGNING_KEY=FILE signs them. An OpenPGP key signs the .rpm and the checksums. An SSH key signs only the checksums, because rpm
-# knows no such keys. MAINTAINER='Name <address>' replaces the author of the last commit in the .deb.
-# The same commit gives the same files, apart from their signatures.
+# SIGNING_KEY=FILE signs them. An OpenPGP key signs the .rpm and the checksums. An SSH key signs only the checksums,
+# because rpm does not support SSH keys.
+# MAINTAINER='Name <address>' sets the maintainer of the .deb. The default is the author of the last commit.
+# The build is reproducible, apart from the signatures.
 . "$(dirname "$0")/release.sh"
 
 tree=$work/tree
 maintainer=${MAINTAINER:-$(git -C "$project" log -1 --format='%an <%ae>')}
 
-# Everything that both kinds of package hold.
+# Installs the files that both packages contain into $tree.
 lay_out() {
     local shell
     install -D -m 0755 "$dist/evenkeel" "$tree/usr/bin/evenkeel"
@@ -27,7 +28,7 @@ lay_out() {
     done
 }
 
-# `man evenkeel plan` looks for evenkeel-plan.
+# Generates the man pages. Their names get hyphens, because `man evenkeel plan` searches for evenkeel-plan.
 write_manual() {
     local folder=$1 page name
     install -d "$folder" "$work/manual"
@@ -39,7 +40,7 @@ write_manual() {
     done
 }
 
-# What is inside, as SPDX 2.3: the Swift packages, and the libraries that are part of the binary.
+# Prints the SBOM as SPDX 2.3: the Swift packages and the statically linked libraries.
 list_parts() {
     local libraries
     libraries=$(dpkg-query --show --showformat '${source:Package} ${source:Version}\n' libssh2-1-dev libsqlite3-dev \
@@ -110,7 +111,8 @@ write_checksums() {
     sha256sum evenkeel evenkeel.spdx.json ./*.deb ./*.rpm ./*.oci.tar | sed 's| \./| |' >SHA256SUMS
 }
 
-# The signature changes the .rpm, so the checksums come after it. The key is kept out of the user's own key ring.
+# Signing changes the .rpm, so the checksums are written afterwards. A temporary keyring leaves the user's own
+# unchanged.
 sign_with_openpgp() {
     local fingerprint
     export GNUPGHOME=$work/gnupg

@@ -1,4 +1,4 @@
-# Takes the files as they are; `build.sh` has put them below %{tree}.
+# Packages the files that `build.sh` has prepared, without stripping or other processing.
 %global debug_package %{nil}
 %global __os_install_post %{nil}
 %global _build_id_links none

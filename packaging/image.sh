@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# Makes a container image of dist/evenkeel, as an OCI archive and without a container engine:  packaging/image.sh
+# Builds a container image from dist/evenkeel as an OCI archive. No container engine is needed. To use the image:
 #
-#   ctr --namespace k8s.io images import dist/evenkeel-*.oci.tar
-#   skopeo copy oci-archive:dist/evenkeel-0.1.0.oci.tar docker://registry.example/evenkeel:0.1.0
+#    ctr --namespace k8s.io images import dist/evenkeel-*.oci.tar
+#    skopeo copy oci-archive:dist/evenkeel-0.1.0.oci.tar docker://registry.example/evenkeel:0.1.0
 #
-# It holds the program, ssh, a shell with a few tools for hooks and checks, time zones and certificate authorities.
-# IMAGE_PROGRAMS='ipmitool curl' adds programs of this machine. The same commit gives the same layer on the same system.
+# The image has Evenkeel, ssh, a shell with a few tools for hooks and checks, time zones and CA certificates.
+# IMAGE_PROGRAMS='ipmitool curl' adds programs of this machine. The build is reproducible on the same system.
 . "$(dirname "$0")/release.sh"
 
 root=$work/root
 layout=$work/layout
 
-# A program with the libraries that it is linked to, each at its own path.
+# add_program SOURCE TARGET: copies a program and its shared libraries into the image.
 add() {
     local program=$1 library
     install -D -m 0755 "$program" "$root$2"
@@ -35,7 +35,7 @@ echo 'evenkeel:x:10001:10001::/var/lib/evenkeel:/bin/sh' >"$root/etc/passwd"
 echo 'evenkeel:x:10001:' >"$root/etc/group"
 
 install -d "$layout/blobs/sha256"
-# Moves a file among the blobs, and prints how others refer to it.
+# add_blob FILE MEDIA-TYPE: moves the file into the blob store, and prints its OCI descriptor.
 blob() {
     local sum
     sum=$(sha256sum "$1" | cut -d' ' -f1)

@@ -1,4 +1,4 @@
-# SPDX 2.3 (https://spdx.github.io/spdx-spec/v2.3/) from Package.resolved and a line for each library: NAME VERSION.
+# Builds an SBOM (https://spdx.github.io/spdx-spec/v2.3/) from Package.resolved and one `NAME VERSION` line per library.
 def id: "SPDXRef-" + gsub("[^A-Za-z0-9.-]"; "-");
 def part($name; $version; $place):
   {name: $name, SPDXID: ($name | id), versionInfo: $version, downloadLocation: $place, filesAnalyzed: false,

@@ -1,4 +1,4 @@
-# What the scripts beside this one need to know of the release in dist/. They read it in.
+# Variables and functions for the release in dist/. build.sh and image.sh source this file.
 set -Eeuo pipefail
 export LC_ALL=C TZ=UTC
 umask 022
@@ -11,7 +11,7 @@ trap 'fail "$0 stopped in line $LINENO: $BASH_COMMAND"' ERR
 
 [ -x "$dist/evenkeel" ] || fail "there is no dist/evenkeel: run make release first"
 version=$("$dist/evenkeel" --version)
-# Files get the time of the commit, so that the same one gives the same packages.
+# All files get the time of the commit, so that the packages are reproducible.
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$project" log -1 --format=%ct)}
 export SOURCE_DATE_EPOCH
 case $(uname -m) in
@@ -20,7 +20,7 @@ aarch64) architecture=arm64 ;;
 *) fail "no package was ever made for $(uname -m)" ;;
 esac
 
-# The program has the playbooks built in. These copies are for people who read them, or name them by their path.
+# The playbooks are built into the program. These copies are for users who read them, or refer to them by path.
 install_playbooks() {
     install -D -m 0644 -t "$1/usr/share/evenkeel/playbooks" "$project"/playbooks/*.yaml
     install -D -m 0644 -t "$1/usr/share/evenkeel/playbooks/library" "$project"/playbooks/library/*

@@ -1,4 +1,4 @@
-# What runs continues with the new program. `account.sh` has set $stopped to the services that it had to stop.
+# Restarts the running services with the new program, and starts those that `account.sh` has listed in $stopped.
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || true
     systemctl try-restart evenkeel-agent.service evenkeel-maintain.service evenkeel-watch.service || true

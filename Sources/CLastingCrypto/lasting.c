@@ -1,7 +1,7 @@
-// Keeps libcrypto whole until the process is gone.
+// Disables the cleanup of libcrypto at exit.
 //
-// By default it frees everything once main has returned, while other threads may still be amid a handshake, which then reads
-// freed memory. The first caller can turn that off, so this runs before main.
+// By default, libcrypto frees its memory after main returns. Other threads may still be in a TLS handshake and would
+// read freed memory. Only the first call to libcrypto can disable the cleanup, so this function runs before main.
 #include <openssl/crypto.h>
 
 __attribute__((constructor)) static void last(void) { OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL); }

@@ -1,8 +1,8 @@
-// The part of OpenSSL's libcrypto that Evenkeel calls. libssh2 brings the library along.
+// The headers of OpenSSL's libcrypto that Evenkeel uses. libssh2 already depends on this library.
 #ifndef EVENKEEL_CLIBCRYPTO_SHIM_H
 #define EVENKEEL_CLIBCRYPTO_SHIM_H
 
-// Releases from 1.1 on have all of it; 3.0 marks the functions for elliptic curves as old, and has no shorter way.
+// Use the API of OpenSSL 1.1. OpenSSL 3.0 deprecates its elliptic curve functions, but has no simpler replacement.
 #define OPENSSL_API_COMPAT 10100
 
 #include <openssl/blowfish.h>

@@ -1,12 +1,11 @@
-// libcurl for Swift: the library's header, and a setter for each kind of option, as Swift cannot call functions that take
-// any number of arguments. Here C checks the types.
+// Wraps libcurl for Swift. Swift cannot call variadic C functions, so each type of option has a typed setter.
 #ifndef EVENKEEL_CLIBCURL_SHIM_H
 #define EVENKEEL_CLIBCURL_SHIM_H
 
 #include <curl/curl.h>
 #include <fcntl.h>
 
-/// Takes bytes that have arrived, or gives bytes that are to leave.
+/// A read or write callback: consumes received bytes, or provides bytes to send.
 typedef size_t (*evenkeel_curl_bytes)(char *bytes, size_t size, size_t count, void *context);
 
 static inline void evenkeel_curl_set_number(CURL *handle, CURLoption option, long value) {
@@ -45,13 +44,13 @@ static inline int evenkeel_curl_refuse_to_rewind(void *context, curl_off_t offse
     return CURL_SEEKFUNC_FAIL;
 }
 
-/// A request over a kept connection that turns out to be dead would be sent again; one with a body is not, from now on.
+/// Prevents libcurl from resending a request with a body when a reused connection turns out to be dead.
 static inline void evenkeel_curl_send_once(CURL *handle) {
     (curl_easy_setopt)(handle, CURLOPT_SEEKFUNCTION, evenkeel_curl_refuse_to_rewind);
 }
 
-/// An exchange that ends while a name is looked up does not wait for that, which may take half a minute and would hold up
-/// all others. Releases before 7.87 wait.
+/// Lets a cancelled transfer end without waiting for its DNS lookup, which can block all transfers for 30 seconds.
+/// libcurl before 7.87 always waits.
 static inline void evenkeel_curl_forget_resolver(CURL *handle) {
 #if LIBCURL_VERSION_NUM >= 0x075700
     (curl_easy_setopt)(handle, CURLOPT_QUICK_EXIT, 1L);
@@ -63,12 +62,12 @@ static inline int evenkeel_curl_keep_from_children(void *context, curl_socket_t 
     return CURL_SOCKOPT_OK;
 }
 
-/// Programs that are started meanwhile do not inherit the connection.
+/// Sets close-on-exec on the sockets, so that child processes do not inherit them.
 static inline void evenkeel_curl_keep_sockets(CURL *handle) {
     (curl_easy_setopt)(handle, CURLOPT_SOCKOPTFUNCTION, evenkeel_curl_keep_from_children);
 }
 
-/// Of connections that nobody uses, so many are kept.
+/// Sets the maximum number of idle connections to keep open.
 static inline void evenkeel_curl_keep_connections(CURLM *multi, long count) {
     (curl_multi_setopt)(multi, CURLMOPT_MAXCONNECTS, count);
 }
@@ -91,7 +90,7 @@ static inline void *evenkeel_curl_context(CURL *handle) {
     return context;
 }
 
-/// What is known of the server's own certificate, a line for each entry; NULL where there is none.
+/// Returns the fields of the server's certificate, one per list entry, or NULL if there is no certificate.
 static inline struct curl_slist *evenkeel_curl_peer(CURL *handle) {
     struct curl_certinfo *certificates = NULL;
     (curl_easy_getinfo)(handle, CURLINFO_CERTINFO, &certificates);

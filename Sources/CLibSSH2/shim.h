@@ -6,13 +6,13 @@
 #include <libssh2.h>
 #include <sys/types.h>
 
-/// Reads or delivers bytes for a session; returns how many, 0 at the end, or a negated errno value.
+/// Receives or sends bytes for a session. Returns the byte count, 0 at end of file, or a negated errno value.
 typedef ssize_t (*evenkeel_receive_callback)(libssh2_socket_t socket, void *buffer, size_t length, int flags,
                                              void **abstract);
 typedef ssize_t (*evenkeel_send_callback)(libssh2_socket_t socket, const void *buffer, size_t length, int flags,
                                           void **abstract);
 
-// 1.11.1 added a setter for function pointers and deprecates the one for data pointers.
+// libssh2 1.11.1 adds a setter for function pointers, and deprecates the old setter.
 static inline void evenkeel_set_receive_callback(LIBSSH2_SESSION *session, evenkeel_receive_callback callback) {
 #if LIBSSH2_VERSION_NUM >= 0x010b01
     libssh2_session_callback_set2(session, LIBSSH2_CALLBACK_RECV, (libssh2_cb_generic *)callback);

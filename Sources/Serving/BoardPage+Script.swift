@@ -16,13 +16,13 @@ extension BoardPage {
           let head = null, skew = 0, link = '';
           let nodes = new Map(), workloads = new Map(), log = [];
           const get = id => document.getElementById(id);
-          // An English text of the page in its language, with something in each `…`.
+          // Translates an English text, and replaces each `…` with one of `parts`.
           const word = (english, ...parts) => {
             const korean = language === 'ko' && dictionary[english];
             return korean ? korean.replace(/\$(\d)/g, (_, number) => parts[number - 1])
               : parts.reduce((text, part) => text.replace('…', part), english);
           };
-          // What a run says is English where nobody has put it into the other language.
+          // A message of a run falls back to English if it has no translation.
           const say = text => text ? text[language] || text.en : '';
 
           const show = (id, text) => { const item = get(id); if (item.textContent !== text) item.textContent = text; };
@@ -125,7 +125,7 @@ extension BoardPage {
             shown.sort((one, other) => one.bars[0].from - other.bars[0].from);
             const canvas = get('chart'), room = canvas.parentElement.clientWidth, scale = window.devicePixelRatio || 1;
             const isNamed = shown.length <= 60;
-            // However many nodes there are, the drawing is no higher than a screen.
+            // With many nodes, the rows shrink so that the chart fits on one screen.
             const row = isNamed ? 20 : Math.max(720 / shown.length, 0.05), label = isNamed ? 150 : 0;
             const width = Math.max(room, 320), height = Math.ceil(shown.length * row) + 22;
             canvas.width = width * scale;

@@ -1,6 +1,6 @@
-// What the protocol costs at least: one thread, libssh2 and poll(2), and nothing else.
-//   ssh-floor HOSTS PORT USER KEY PARALLEL COUNT COMMAND   COUNT times the command on each host, over one connection
-// Prints for how many hosts it failed.
+// The baseline for the SSH benchmark: a minimal client with one thread, libssh2 and poll(2).
+//    ssh-floor HOSTS PORT USER KEY PARALLEL COUNT COMMAND
+// Runs the command COUNT times on each host, over one connection per host. Prints the number of failed hosts.
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -35,7 +35,7 @@ static void begin(struct host *host, const char *name) {
     }
 }
 
-// One operation; 0 where it has to wait for the network.
+// Performs the next step for a host. Returns 0 if the host is finished or must wait for the network.
 static int advance(struct host *host) {
     char bytes[4096];
     ssize_t result = 0;

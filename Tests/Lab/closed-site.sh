@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# A customer's cluster that nobody can connect to, and a vendor who maintains it by signed orders: by a merge into a Git branch
-# first, then by a folder only, with a file for each node. To be run in the lab of control-plane.sh, which is the customer's site:
+# Tests how a vendor maintains a customer's cluster that accepts no incoming connections. The vendor sends signed
+# orders: first through a Git branch, then through a folder, with a file to upload to each node. The lab of
+# control-plane.sh is the customer's site:
 #
 #   control-plane.sh run --nodes 4 -- closed-site.sh EVENKEEL
 set -Eeuo pipefail
@@ -20,7 +21,7 @@ at_site() { (cd "$work/site" && "$@"); }
 
 has_own_network() { [ "$(readlink "/proc/$1/ns/net")" != "$(readlink /proc/self/ns/net)" ]; }
 
-# The vendor's machine: a network of its own. Only the site may begin a connection.
+# Creates the vendor's machine as a network namespace. A firewall allows only connections from the site to the vendor.
 connect_vendor() {
     serve vendor unshare --net sleep infinity
     vendor=${servers[vendor]}
@@ -42,7 +43,7 @@ connect_vendor() {
         fail "the vendor can connect to the site"
 }
 
-# The site's settings, with a window that opens in a minute or two.
+# Writes the site's settings, with a maintenance window that opens in one to two minutes.
 write_site() {
     opens=$((($(date +%s) / 60 + 2) * 60))
     cat >"$work/site/evenkeel.yaml" <<END
@@ -62,7 +63,7 @@ make_people() {
     done >"$work/site/signers"
 }
 
-# What the vendor does at his desk, with a snapshot that somebody has carried out:  make_order NAME REPORTS [UPLOAD]
+# make_order NAME REPORTS [UPLOAD]: the vendor plans from a snapshot of the site, then creates and signs an order.
 make_order() {
     cat >"$work/vendor/$1.yaml" <<END
 name: $1
@@ -78,7 +79,7 @@ END
 
 git_as_kim() { at_vendor git -C orders -c user.name=kim -c user.email=kim@vendor.example "$@"; }
 
-# A merge request is the approval: the order lies in a branch of its own until it is merged.
+# Pushes the order to a feature branch, checks that the agent ignores it there, and then merges it.
 merge_order() {
     at_vendor git clone --quiet box.git orders 2>/dev/null
     git_as_kim checkout --quiet -b orders
@@ -95,7 +96,7 @@ merge_order() {
     git_as_kim push --quiet origin orders
 }
 
-# All nodes served once, and the vendor reads it in the reports:  expect_done NAME REPORTS
+# expect_done NAME REPORTS: checks that the step ran once on each node, and that the vendor's reports show this.
 expect_done() {
     [ "$(sort "$work/site/$1" | tr '\n' ' ')" = "node-1 node-2 node-3 node-4 " ] || fail "$1: $(cat "$work/site/$1")"
     at_vendor "$program" sites "$2" | tee "$work/vendor/sites.txt"

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Reboots three Compose hosts behind a real HAProxy, while a client asks some 20 times a second, and fails where a request has
-# failed or something of ours is left behind. To be run by swarm.sh:
+# Reboots three Compose hosts behind a real HAProxy, while a client sends about 20 requests per second. Fails if a
+# request fails or if Evenkeel leaves anything behind. Start it through swarm.sh:
 #
-#   swarm.sh run --managers 3 --workers 0 --plain -- compose-campaign.sh EVENKEEL [KILLS]
+#    swarm.sh run --managers 3 --workers 0 --plain -- compose-campaign.sh EVENKEEL [KILLS]
 #
-# It needs haproxy and socat.
+# The script needs haproxy and socat.
 #
-# KILLS: how often the run is killed on its way, at random moments, and resumed.
+# KILLS is the number of times that the run is killed at a random moment and resumed.
 set -Eeuo pipefail
 
 lab=$EVENKEEL_SWARM_LAB
@@ -21,7 +21,7 @@ work=$lab/campaign
 mkdir -p "$work"
 cd "$work"
 
-# As Compose makes a container: what it is tells its labels.
+# Starts a container with the labels that Docker Compose would set.
 compose_up() {
     local host=$1 service=$2 needs=$3
     shift 3
@@ -36,11 +36,11 @@ start_projects() {
     for host in m1 m2; do
         compose_up "$host" cache '' --restart unless-stopped "${checked[@]}"
         compose_up "$host" web cache:service_healthy:false --restart always --publish 8080:8080 "${checked[@]}"
-        # Stopped by a person, and to stay so; and one that has done its work.
+        # A container that the user has stopped must stay stopped.
         compose_up "$host" report '' --restart unless-stopped
         engine "$host" stop --time 1 shop-report-1 >/dev/null
     done
-    # Each policy, for a container that runs and for one that a person has stopped: a reboot alone would mix them up.
+    # Test each restart policy with a running and a stopped container. A plain reboot would not restore these states.
     for policy in no on-failure unless-stopped always; do
         compose_up m3 "runs-$policy" '' --restart "$policy"
         [ "$policy" != always ] || continue
@@ -82,7 +82,7 @@ write_settings() {
     printf 'name: reboot\nsteps:\n- {name: reboot, reboot: true}\n' >reboot.yaml
 }
 
-# What people would find of a run that is over.
+# Prints what a finished run has left behind: volumes of Evenkeel, and HAProxy servers that are not up.
 leftovers() {
     local host
     for host in m1 m2 m3; do engine "$host" volume ls --quiet | grep evenkeel || true; done

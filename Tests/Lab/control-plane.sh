@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# Runs a command beside a real Kubernetes control plane, and takes the cluster away when the command ends:
+# Starts a real Kubernetes control plane, runs a command, and then removes the cluster:
 #
-#   control-plane.sh run [--kubernetes newest] [--nodes 8] [--members 1] [--workloads FILE] -- COMMAND…
+#    control-plane.sh run [--kubernetes newest] [--nodes 8] [--members 1] [--workloads FILE] -- COMMAND…
 #
-# --kubernetes is `oldest`, `newest`, or another version that conda-forge has, such as 1.31.2. Each of the first nodes belongs
-# to the control plane and has a member of etcd, as many as --members says.
+# --kubernetes is `oldest`, `newest`, or another version that conda-forge has, such as 1.31.2.
+# --members is the number of control-plane nodes. They are the first nodes, and each has an etcd member.
 #
 # Real: API server, controller manager and scheduler (from conda-forge), etcd and sshd (from Debian).
-# Simulated: the kubelets and their containers (parts/simulated-kubelet.py). All nodes are this one machine.
-# Debian 12 has etcd 3.4.23. New API servers work with it, but read consistent lists from etcd instead of their watch cache.
+# Simulated: the kubelets and their containers (parts/simulated-kubelet.py). All nodes share this machine.
+# Debian 12 has etcd 3.4.23. New API servers work with it, but serve consistent lists without their watch cache.
 #
-# Everything runs in network, process and mount namespaces of its own: nothing listens outside, and nothing outlives the command.
-# COMMAND finds what it needs in the folder that EVENKEEL_LAB names: kubeconfig-*, pki/, id_ed25519, other_key, known_hosts,
+# The lab has its own network, PID and mount namespaces. It opens no outside port, and no process outlives the command.
+# COMMAND gets a folder in EVENKEEL_LAB with these files: kubeconfig-*, pki/, id_ed25519, other_key, known_hosts,
 # addresses.tsv (node, address), ssh_port, ssh_user, server, version, policy (the API version of PodDisruptionBudgets),
 # jump_address, operator_pid, logs/.
 # shellcheck source-path=SCRIPTDIR
@@ -63,20 +63,20 @@ read_arguments() {
     [ ${#command[@]} -gt 0 ] || fail "no command to run; $usage"
 }
 
-# Outside: prepares what the lab needs, enters the namespaces, and removes the folder afterwards.
+# Runs outside the namespaces: installs the dependencies, starts the lab, and cleans up afterwards.
 run() {
     read_arguments "$@"
     local isolation=(--net --pid --mount --fork --kill-child --mount-proc)
     "$here/debian-packages.sh" etcd-server:etcd openssh-server:sshd openssh-client:ssh-keygen curl:curl jq:jq \
         openssl:openssl iproute2:ip util-linux:unshare python3:python3
     programs=$("$here/kubernetes-programs.sh" "$version")
-    # sshd as "root" of a user namespace could not change users, so an ordinary user stays that user and keeps capabilities.
+    # sshd cannot switch users as root of a user namespace. So a non-root user keeps its ID, and gets capabilities.
     [ "$(id -u)" = 0 ] || isolation+=(--user --map-current-user --keep-caps)
     unshare "${isolation[@]}" true 2>/dev/null ||
         fail "this machine allows no private network here (unshare ${isolation[*]}): run as root"
 
     lab=$(mktemp -d "${TMPDIR:-/tmp}/evenkeel-lab.XXXXXX")
-    # The kernel ends all processes of the lab with its first one, and that one with this script, whatever ends it.
+    # When this script ends for any reason, the kernel kills PID 1 of the lab, and with it all other lab processes.
     setpriv --pdeathsig KILL unshare "${isolation[@]}" "$here/control-plane.sh" inside "$lab" "$programs" "$@" <&0 &
     first_process=$!
     trap take_down EXIT
@@ -84,7 +84,7 @@ run() {
     wait "$first_process"
 }
 
-# What is left of a run that failed are its logs.
+# Stops the lab and deletes its folder. Keeps the logs if the command failed.
 take_down() {
     local result=$?
     if kill -KILL "$first_process" 2>/dev/null; then wait "$first_process" 2>/dev/null || true; fi
@@ -97,13 +97,13 @@ take_down() {
     exit "$result"
 }
 
-# Inside: the first process of the namespaces.
+# Runs as PID 1 inside the namespaces of the lab.
 inside() {
     lab=$1 programs=$2
     shift 2
     read_arguments "$@"
     mkdir -p "$lab"/{logs,etcd}
-    # etcd waits for every write to reach the disk; a disk in memory keeps a busy machine from stalling the cluster.
+    # etcd syncs every write to disk. With a tmpfs, a busy disk cannot stall the cluster.
     mount -t tmpfs etcd "$lab/etcd"
     prepare_network
     prepare_operator

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Builds libcurl as an archive that asks for nothing but OpenSSL and zlib, for a program that runs on any machine:
+# Builds a static libcurl for the release. The library supports only HTTP(S), and needs only OpenSSL and zlib.
 #
-#   curl-archive.sh FOLDER      puts libcurl.a there, unless it is there already
+#    curl-archive.sh FOLDER      writes FOLDER/libcurl.a, unless it exists
 #
-# Debian's own archive wants Kerberos and LDAP, which Debian has no archives of. This one speaks HTTP alone.
+# Debian's static libcurl needs Kerberos and LDAP, for which Debian has no static libraries.
 set -Eeuo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Installs the named Debian packages that are missing:  debian-packages.sh PACKAGE…
+# debian-packages.sh PACKAGE…: installs the given Debian packages if they are missing.
 #
-# A package written PACKAGE:COMMAND also counts as present when COMMAND is there from elsewhere, e.g. curl:curl.
+# PACKAGE:COMMAND, for example curl:curl, skips the package if COMMAND is already on the PATH.
 set -euo pipefail
 
 say() { printf 'debian-packages: %s\n' "$*"; }
@@ -9,7 +9,7 @@ fail() { say "$*" >&2; exit 1; }
 
 [ $# -gt 0 ] || fail "usage: debian-packages.sh PACKAGE[:COMMAND]…"
 
-# The system's folders for daemons are not on every user's path, and sshd and ip live there.
+# sshd and ip are in the sbin folders, which are not on every user's PATH.
 PATH=$PATH:/usr/sbin:/sbin
 
 is_present() {
@@ -36,7 +36,7 @@ log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 
 say "installing ${missing[*]}"
-# Fresh lists are fetched only when the ones at hand do not do: a machine without a network may still have a full cache.
+# Update the package lists only if the installation fails. An offline machine may have the packages in its cache.
 if ! "${as_root[@]}" "${install[@]}" >"$log" 2>&1; then
     say "refreshing the package lists first"
     "${as_root[@]}" apt-get update >"$log" 2>&1 || fail "apt-get update failed: $(tail -n 1 "$log")"

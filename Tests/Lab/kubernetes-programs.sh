@@ -25,7 +25,7 @@ download() {
     touch "$prefix/complete"
 }
 
-# The lock lets several labs start together. The file `complete` tells a whole download from an interrupted one.
+# The lock lets several labs start at once. The file `complete` marks a download that was not interrupted.
 mkdir -p "$cache"
 exec 9>"$prefix.lock"
 flock 9

@@ -1,18 +1,18 @@
 #!/usr/bin/env bash
-# Installs, uses, upgrades and removes the packages of dist/ on systems that have nothing else:  packages.sh
+# Installs, uses, upgrades and removes the packages of dist/ on minimal systems. Needs root.
 #
-# On each, an ordinary user runs the demo and reads its report. The systems are folders in memory (2 GB). Needs root.
-#   debian12, debian13   Small, but whole, from the mirror that this machine uses. Ubuntu 24.04 is not tried itself: its dpkg and
-#                        its C library are newer than those of the one and older than those of the other.
-#   redhat9, redhat10    Not a whole system: only the C library of AlmaLinux 9 (2.34) and of Rocky Linux 10 (2.39, the version that
-#                        Ubuntu 24.04 has, too), and the libgcc of their time. This machine's rpm installs there, and is told which
-#                        base packages there would be. The shell, sshd and the like are conda-forge's, useradd is debian12's.
-#   image                What the container image holds, without a container engine. The demo needs the same programs beside it.
-# The last three are skipped where there is no micromamba, which fetches from conda-forge.
+# Each system is a chroot in memory (2 GB in total), where a non-root user runs the demo and reads its report.
+#    debian12, debian13   Minimal Debian from this machine's mirror. They also cover Ubuntu 24.04, whose versions of
+#                         dpkg and glibc lie between theirs.
+#    redhat9, redhat10    Only the glibc of AlmaLinux 9 (2.34) or Rocky Linux 10 (2.39, as in Ubuntu 24.04), and a
+#                         matching libgcc. This machine's rpm installs into them, with a stub for the base packages.
+#                         The shell and sshd come from conda-forge, and useradd comes from debian12.
+#    image                The files of the container image, plus the shell and sshd that the demo needs.
+# The last three systems need micromamba to download from conda-forge. Without it they are skipped.
 set -Eeuo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-# It starts itself once more, apart from the machine: all that is run, mounted and written there ends with it.
+# Run this script again in new mount and PID namespaces, so that no process, mount or file outlives it.
 if [ $$ != 1 ]; then
     "$here/debian-packages.sh" mmdebstrap util-linux:unshare rpm:rpmbuild jq
     work=$(mktemp -d)
@@ -31,7 +31,7 @@ say() { printf 'packages: %5s s  %s\n' "$SECONDS" "$*"; }
 fail() { say "$*" >&2; exit 1; }
 trap 'fail "stopped in line $LINENO: $BASH_COMMAND"' ERR
 
-# Shows what a command says only if it fails.
+# Runs a command, and shows its output only if it fails.
 quietly() { "$@" >"$work/log" 2>&1 || fail "$*: $(tail -n 3 "$work/log")"; }
 
 inside() {
@@ -39,7 +39,7 @@ inside() {
         "${@:2}"
 }
 
-# `wanted SYSTEM TEXT COMMAND…` succeeds where the command prints the text.
+# expect_output SYSTEM TEXT COMMAND…: fails unless the command succeeds in the system and prints the text.
 wanted() {
     local output
     output=$(inside "$1" "${@:3}" 2>&1) || fail "$1: ${*:3}: $output"
@@ -52,13 +52,13 @@ debian() {
     quietly mmdebstrap --variant=minbase --include=man-db,systemd,bash-completion,openssh-server "$1" "$root" "$mirror"
 }
 
-# Puts packages of conda-forge into a folder that will be a system's /usr.
+# Installs conda-forge packages into a folder that becomes the /usr of a system.
 forge() {
     quietly env HOME="$work" micromamba create --yes --root-prefix "$work/mamba" --prefix "$1" --relocate-prefix /usr \
         --channel conda-forge "${@:2}"
 }
 
-# What the demo needs besides Evenkeel.
+# Installs the programs that the demo needs besides Evenkeel.
 add_programs() {
     [ -e "$work/programs" ] || forge "$work/programs" bash coreutils openssh
     cp --archive --link --no-clobber "$work/programs/." "$root/usr"
@@ -76,7 +76,7 @@ redhat() {
     cp "$base"/*/sysroot/usr/bin/getent "$root/usr/bin/"
     add_programs
     ln -s bash "$root/usr/bin/sh"
-    # Debian 12's is content with that C library.
+    # The useradd of Debian 12 works with this glibc.
     cp "$work/debian12/usr/sbin/useradd" "$root/usr/sbin/"
     inside debian12 ldd /usr/sbin/useradd | sed -n "s|.*=> \([^ ]*\).*|$work/debian12\1|p" |
         xargs cp --no-clobber --target-directory "$root/lib64"
@@ -86,7 +86,7 @@ redhat() {
     name_base "$1"
 }
 
-# Tells rpm what is there, as the packages of the real system would.
+# Installs an empty package that provides the dependencies which a real system would have.
 name_base() {
     printf '%s\n' 'Name: base' "Version: $1" 'Release: 1' 'Summary: Stands for the base packages' 'License: none' \
         "Provides: /bin/sh, glibc = $1, libgcc, shadow-utils" %description %files >"$work/base.spec"
@@ -103,7 +103,7 @@ image() {
     tar --extract --file "$blobs/${layer#*:}" --directory "$root"
     quietly chroot "$root" /usr/bin/evenkeel --version
     quietly chroot --userspec=10001 "$root" /bin/sh -c 'echo off | grep -q off'
-    # The others need more of the C library than Evenkeel does.
+    # The added programs need parts of glibc that the image does not have.
     cp --no-clobber "$work"/debian12/usr/lib/*-linux-gnu/lib{dl,pthread,resolv,rt,util}.so.? "$root"/lib/*-linux-gnu/
     add_programs
 }
@@ -122,7 +122,7 @@ lay_out() {
     mount --bind /dev "$root/dev"
 }
 
-# Installs the package, also over itself, which does what an upgrade does.
+# Installs the package. A second call reinstalls it, which runs the same scripts as an upgrade.
 add_package() {
     case $1 in
     debian*)
@@ -131,7 +131,7 @@ add_package() {
         ;;
     redhat*)
         quietly rpm --root "$work/$1" --upgrade --replacepkgs "$rpm"
-        # That is no failure for rpm.
+        # rpm exits with 0 even if a scriptlet fails.
         ! grep -q 'scriptlet failed' "$work/log" || fail "$1: $(<"$work/log")"
         ;;
     esac
@@ -155,7 +155,7 @@ try_installed() {
     fi
     [ ! -e "$work/$1/var/lib/evenkeel" ] || fail "$1: the package has taken the folder of the playbooks"
     [ -e "$work/$1/usr/share/evenkeel/playbooks/library/files.sh" ] || fail "$1: the playbooks lack their library"
-    # In the image, an account has this number already.
+    # Create the user for the demo. The image already has a user with this ID.
     quietly inside "$1" useradd --uid 10001 somebody
     say "$1: installed, and what it brings along is in order"
 }
@@ -169,7 +169,7 @@ try_demo() {
     say "$1: the demo has run, and its report can be read"
 }
 
-# Earlier packages gave /var/lib/evenkeel to the account as its home.
+# Tests the upgrade from earlier packages, in which /var/lib/evenkeel was the home of the service account.
 try_old_home() {
     local old=/var/lib/evenkeel new=/var/lib/evenkeel-service
     quietly inside "$1" sh -ec "usermod --home $old evenkeel; mkdir -p $old/.local/state; echo kept >$old/.local/state/record
@@ -206,7 +206,7 @@ fi
 
 for system in "${systems[@]}"; do lay_out "$system"; done
 for system in "${packaged[@]}"; do try_installed "$system"; done
-# They mostly wait.
+# The demos mostly wait, so they run in parallel.
 for system in "${systems[@]}"; do try_demo "$system" & done
 for system in "${systems[@]}"; do wait -n || exit 1; done
 try_old_home debian12

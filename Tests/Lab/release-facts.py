@@ -11,7 +11,7 @@ import pathlib
 import re
 import sys
 
-# Places in a checkout are files, folders, and with `/**` folders with all below them. `k8s.io/` is short for this one.
+# A location in a checkout is a file, a folder, or `FOLDER/**` with all subfolders. The prefix `k8s.io/` means STAGING.
 STAGING = "staging/src/k8s.io/"
 SERVING = [
     f"k8s.io/apiserver/pkg/server/options/{name}.go"
@@ -25,7 +25,7 @@ OF_ALL = [
     f"k8s.io/component-base/{name}/**"
     for name in ("cli", "logs", "metrics", "version", "featuregate", "compatibility", "zpages", "tracing")
 ]
-# Where each component declares its flags.
+# The locations in which each component declares its flags.
 FLAGS = {
     "kube-apiserver": [
         "cmd/kube-apiserver/app/**", "pkg/controlplane/apiserver/**", "pkg/kubeapiserver/options",
@@ -42,7 +42,7 @@ GATES = [
     "k8s.io/apiextensions-apiserver/pkg/features", "k8s.io/component-base/**", "k8s.io/controller-manager/**",
     "k8s.io/client-go/features", "k8s.io/cloud-provider/**", "k8s.io/kube-aggregator/**", "k8s.io/kubelet/**",
 ]
-# Names that end a component when it does not know them: how a row begins, where they are declared, and how.
+# Names that a component must know in order to start. Columns: component, kind, name prefix, locations, pattern.
 NAMES = [
     ("kube-apiserver", "flag", "--enable-admission-plugins=",
      ["plugin/pkg/admission/**", "k8s.io/apiserver/pkg/admission/plugin/**"],
@@ -51,7 +51,7 @@ NAMES = [
     ("kube-scheduler", "config-api", "KubeSchedulerConfiguration plugin ",
      ["pkg/scheduler/framework/plugins/names"], r'=\s*"(\w+)"'),
 ]
-# Configuration files: their API group, who reads them, and the folder that has one folder for each version.
+# Configuration file formats. Columns: API group, component that reads the file, folder with a subfolder per version.
 CONFIGURATIONS = [
     ("kubelet.config.k8s.io", "kubelet", f"{STAGING}kubelet/config"),
     ("kubescheduler.config.k8s.io", "kube-scheduler", f"{STAGING}kube-scheduler/config"),
@@ -62,7 +62,7 @@ CONFIGURATIONS = [
     ("kubeadm.k8s.io", "kubeadm", "cmd/kubeadm/app/apis/kubeadm"),
     ("client.authentication.k8s.io", None, f"{STAGING}client-go/pkg/apis/clientauthentication"),
 ]
-# API groups that are not called as their folder is, with `.k8s.io`.
+# API groups whose name is not their folder's name plus `.k8s.io`.
 GROUPS = {
     "core": "", "apiserverinternal": "internal.apiserver.k8s.io", "flowcontrol": "flowcontrol.apiserver.k8s.io",
     "rbac": "rbac.authorization.k8s.io", "apps": "apps", "autoscaling": "autoscaling", "batch": "batch",
@@ -111,7 +111,7 @@ def flags(root, places):
     constant = re.compile(r'(\w+)(?:[ \t]+\w+)?[ \t]*=[ \t]*"([^"\n]*)"')
     constants = {path: dict(constant.findall(text)) for path, text in files.items()}
     everywhere = {name: text for own in constants.values() for name, text in own.items()}
-    # `fs.StringVar(&field, "name", …)` and its kin; `register(from, to, "name")` takes over the flag of a library.
+    # Matches calls like `fs.StringVar(&field, "name", …)`, and `register(from, to, "name")` for the flag of a library.
     declaration = re.compile(
         r"\.((?:Bool|Count|Duration|Float|Int|IP|String|Uint|Func|Text)\w*|Var)P?\("
         r"|\b(?:[rR]egister|registerDeprecated|pflagRegister|normalize)\("
@@ -161,7 +161,7 @@ def apis(root):
             found.setdefault((group, kind), {})[folder.name] = int(minor)
     return {
         (group, kind): versions for (group, kind), versions in found.items()
-        # Lists come with their kind. What an API server says of itself is no resource.
+        # Skip the List kinds, and the discovery API, which has no resources.
         if (group, kind.removesuffix("List")) not in found.keys() - {(group, kind)} and group != "apidiscovery.k8s.io"
     }
 
@@ -180,7 +180,7 @@ def lost_apis(minor, old, new):
         for version in sorted(served - left, key=age):
             yield {
                 "component": "kube-apiserver", "kind": "api", "name": f"{group}/{version}/{kind}".lstrip("/"),
-                # Before the upgrade too, stored objects can be read in this version alone.
+                # True if the old release serves the kind only in this version.
                 "stored": served == {version},
                 "successor": left and f"{group}/{max(left, key=age)}".lstrip("/"),
                 "source": "APILifecycleRemoved" if versions[version] == minor else f"{STAGING}api",

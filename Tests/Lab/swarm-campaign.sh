@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Reboots the hosts of a swarm one after another, under clients that ask each service some 20 times a second, and fails where
-# a request has failed or something of ours is left behind. To be run by swarm.sh with a worker more than are serviced:
+# Reboots the hosts of a swarm one after another, while clients send about 20 requests per second to each service. Fails
+# if a request fails or if Evenkeel leaves anything behind. Start it through swarm.sh, with one extra worker for the
+# clients:
 #
-#   swarm.sh run --workers 3 -- swarm-campaign.sh EVENKEEL [KILLS]
+#    swarm.sh run --workers 3 -- swarm-campaign.sh EVENKEEL [KILLS]
 #
-# KILLS: how often the run is killed on its way, at random moments, and resumed.
+# KILLS is the number of times that the run is killed at a random moment and resumed.
 set -Eeuo pipefail
 
 lab=$EVENKEEL_SWARM_LAB
@@ -17,14 +18,15 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
 hosts=$(cut -f1 "$lab/hosts.tsv")
 client=$(tail -n 1 "$lab/hosts.tsv" | cut -f1)
-# Those that can start first, which the clients ask, and others, which only have to be there again.
+# NAME:REPLICAS. The clients call `services`, which can move without downtime. `others` only have to run again
+# afterwards.
 services=(web:3 api:2 cart:2 solo:1)
 others=(pinned:1 edge:1 store:1)
 work=$lab/campaign
 mkdir -p "$work"
 cd "$work"
 
-# All side by side on one host, as earlier drains leave them.
+# Runs a command while only w1 accepts tasks. All tasks end up on one host, as they do after earlier drains.
 crowd() {
     # shellcheck disable=SC2086
     availability pause $hosts
@@ -61,7 +63,7 @@ are_crowded() {
 
 is_empty() { [ -z "$(engine "$1" ps --quiet --filter label=com.docker.swarm.task.id)" ]; }
 
-# What everybody does without us, for comparison; it also shows that the clients notice something.
+# Drains a host without Evenkeel, for comparison. This also proves that the clients can detect failed requests.
 drain_plainly() {
     crowd start_again
     availability pause "$client"
@@ -84,13 +86,13 @@ all_serve() {
     done
 }
 
-# In the services' own network, with the machine's Python.
+# Starts the clients in a container on the services' network. The container mounts this machine's Python.
 start_clients() {
     local entry libraries=()
     for entry in /usr /lib /lib64; do libraries+=(--volume "$(readlink -f "$entry"):$entry:ro"); done
     engine "$client" run --detach --name clients --network shop "${libraries[@]}" --volume "$here/parts:/parts:ro" \
         --volume "$work:/client" lab/app /usr/bin/python3 /parts/clients.py /client/answers "${services[@]%:*}" >/dev/null
-    # A paused host takes no part in a network, so that comes last.
+    # Pause the host last, because a paused host cannot join an overlay network.
     availability pause "$client"
 }
 

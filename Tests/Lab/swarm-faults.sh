@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What may go wrong around a campaign on a swarm, one after another, each with the end that docs/swarm.md promises:
+# Injects faults into runs on a swarm, and checks that each run ends as docs/swarm.md describes:
 #
 #   swarm.sh run -- swarm-faults.sh EVENKEEL [FAULT…]
 set -Eeuo pipefail
@@ -24,7 +24,7 @@ host() { ssh -F "$lab/ssh_config" -o LogLevel=ERROR "$@"; }
 plan() { "$program" plan maintenance --playbook reboot.yaml --output json "$@" >plan.json; }
 expect() { grep -qF -- "$1" "$2" || fail "$fault: not said: $1; said was: $(tail -n 30 "$2")"; }
 
-# Runs what is planned, in the background, until a service has been told to leave a host or a host has been closed.
+# Starts the run in the background, and waits until it has paused or drained the first host.
 begin() {
     "$program" run plan.json --state-dir "state-$fault" >run.log 2>&1 &
     run=$!
@@ -56,7 +56,7 @@ fits_nowhere_else() {
     wait_until 60 "pinned to be back" runs pinned 1/1
 }
 
-# Its new tasks look for a file, and are of no use without it.
+# Replacement tasks never become healthy, because a file that they need is missing.
 never_healthy() {
     mkdir -p "$lab/switch"
     touch "$lab/switch/on"
@@ -76,7 +76,7 @@ never_healthy() {
     wait_until 60 shy runs shy 1/1
 }
 
-# It brings every service back to what its file says, without what the run had lent it.
+# `docker stack deploy` during a run resets the services, and so removes the run's temporary changes.
 stack_deployed() {
     cat >stack.yaml <<'END'
 version: "3.8"
@@ -111,7 +111,7 @@ quorum_lost() {
     end_well
 }
 
-# The run waits for a majority that bears the next manager's absence.
+# One manager is down. The run must wait, because taking out another manager would break the quorum.
 manager_dead() {
     plan --skip m3
     begin
@@ -124,8 +124,8 @@ manager_dead() {
     end_well
 }
 
-# The machine that began the run is gone: another one knows nothing but the swarm. Afterwards people take back the last update
-# of a service, which must not bring back anything of ours.
+# Another machine takes over a killed run, using only the state in the swarm. A later `docker service rollback` must not
+# restore any of Evenkeel's temporary changes.
 taken_over() {
     local before after
     create api --replicas 4 lab/app
@@ -142,7 +142,7 @@ taken_over() {
     [ "$before" = "$after" ] || fail "$fault: a rollback makes $after of $before"
 }
 
-# A manager leaves for good, and a worker takes its place; there are never fewer than three.
+# A dead manager is removed, and a worker is promoted in its place. The swarm never has fewer than three managers.
 host_replaced() {
     local roles
     host m3 pkill -KILL dockerd

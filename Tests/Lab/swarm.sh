@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs a command beside a real Docker Swarm: installs what the hosts need, and hands over to the script that the program
-# itself brings along for its demo. Usage, and what COMMAND finds, are said there.
+# Installs the packages that the Swarm lab needs, then runs the lab script that the Swarm demo also uses. That script
+# documents the options.
 #
 #   swarm.sh run [--managers 3] [--workers 2] [--plain] -- COMMAND…
 set -Eeuo pipefail

@@ -1,1 +1,1 @@
-// Nothing to call: it is enough that the target is linked.
+// This target has no API. Linking it is enough.

@@ -1,1 +1,1 @@
-// Nothing to call: the target's functions take the place of the C library's when the program is linked.
+// This target has no API. The linker uses its functions instead of those of glibc.

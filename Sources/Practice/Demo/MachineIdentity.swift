@@ -40,7 +40,7 @@ package struct MachineIdentity: Hashable, Sendable {
     private static func session(in folder: String) -> String {
         #"""
         #!/bin/sh
-        # Does what the client asked for, as the machine at the address that it dialled.
+        # Runs the SSH client's command as the simulated machine whose address the client connected to.
         words=$SSH_CONNECTION
         own="\#(folder)/identities/$(set -f; set -- $words; echo "$3")"
 
@@ -53,7 +53,7 @@ package struct MachineIdentity: Hashable, Sendable {
             command=$command$rest
         }
 
-        # Bash reads .bashrc for a command over SSH only in the outermost shell.
+        # Over SSH, bash reads .bashrc only if SHLVL shows that it is the outermost shell.
         unset SHLVL
         case ${SSH_ORIGINAL_COMMAND-} in
         '') exec "$SHELL" -l ;;

@@ -1,4 +1,4 @@
-# Hosts with a Docker engine and an sshd, and the swarm that they form. Sourced, never run.
+# Functions that start hosts with a Docker engine and sshd, and join them into a swarm. Source this file.
 
 address() { echo "10.77.0.$(($1 + 1))"; }
 
@@ -15,7 +15,7 @@ write_keys() {
     ssh-keygen -q -t ed25519 -N '' -C lab-user -f "$lab/id_ed25519"
     sed 's/^root:[^:]*:/root:*:/' /etc/shadow >"$lab/shadow"
     chmod 600 "$lab/shadow"
-    # All that a host's `systemctl` is asked for is a reboot.
+    # The fake `systemctl` always reboots the host, because no other command is needed.
     printf '#!/bin/sh\nkill -TERM 1\n' >"$lab/systemctl"
     chmod 755 "$lab/systemctl"
     for name in $(host_names); do
@@ -52,19 +52,19 @@ keep_up() {
     done
 }
 
-# The first process of a host.
+# Runs as PID 1 of a host.
 boot() {
     local name=$1 address=$2 own=$lab/$1
     mount --make-rprivate /
     mount -t proc proc /proc
     echo "$name" >/proc/sys/kernel/hostname
-    # Its own network devices, and the machine's control groups.
+    # Mount a new sysfs for the host's own network devices, but keep the cgroups of the real machine.
     mount --rbind /sys/fs/cgroup "$own/cgroup"
     mount -t sysfs sysfs /sys
     mount --rbind "$own/cgroup" /sys/fs/cgroup
     mount -t tmpfs run /run
     mkdir -p /run/sshd
-    # An engine's own key lies there.
+    # Each Docker engine stores its own key in /etc/docker.
     mount --bind "$own/etc" /etc/docker
     mount --bind "$lab/shadow" /etc/shadow
     mount --bind "$lab/systemctl" "$(readlink -f /usr/bin/systemctl)"
@@ -76,12 +76,12 @@ boot() {
     ip address add "$address/24" dev eth0
     ip link set eth0 up
     ip route add default via "$(address 0)"
-    # The start-up files of the machine's own root may do, or wait for, anything.
+    # HOME is changed so that logins skip root's shell startup files, which could have side effects or block.
     /usr/sbin/sshd -f /dev/null -h "$own/host_key" -o "ListenAddress=$address" -o "AuthorizedKeysFile=$lab/id_ed25519.pub" \
         -o PermitRootLogin=prohibit-password -o UseDNS=no -o StrictModes=no -o PidFile=none -o "Subsystem=sftp internal-sftp" \
         -o "SetEnv=PATH=$PATH HOME=$lab"
     rm -f "$own/docker.sock"
-    # Without a registry an engine must not ask for what it has.
+    # The lab has no registry, so the engine must use its local images without a pull.
     DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 dockerd --data-root "$own/docker" --exec-root /run/docker \
         --pidfile /run/docker.pid -H unix:///run/docker.sock -H "unix://$own/docker.sock" --storage-driver overlay2 \
         --cgroup-parent "/${lab##*/}/$name" --log-level warn &
@@ -89,7 +89,8 @@ boot() {
     while :; do sleep 3600 & wait $! || true; done
 }
 
-# An application that serves /health on port 8080, some seconds after it was started, and ends when it is told to.
+# Builds the image lab/app and loads it on all hosts. The app serves /health on port 8080 after a start delay, and exits
+# on SIGTERM.
 load_image() {
     local root=$lab/image name
     mkdir -p "$root"/{bin,www,tmp,etc,proc,sys,dev}
@@ -108,7 +109,7 @@ END
     for name in $(host_names); do [ "$name" = m1 ] || engine "$name" load -q -i "$lab/image.tar" >/dev/null; done
 }
 
-# A service whose tasks say when they are healthy; further options come last, and count instead of these.
+# Creates a service with a health check. Options from the caller override the defaults.
 create_service() {
     engine m1 service create --detach --no-resolve-image --health-interval 1s --health-timeout 5s --health-retries 5 \
         --health-start-period 60s --health-cmd 'wget -q -O /dev/null http://127.0.0.1:8080/health' "$@" >/dev/null
@@ -131,7 +132,7 @@ swarm_is_whole() {
         $((managers + workers)) ]
 }
 
-# The site as an operator has it: settings, with further lines where they are given, and a playbook.
+# Writes evenkeel.yaml and a reboot playbook. Each argument is an additional line for evenkeel.yaml.
 write_settings() {
     local name address
     {

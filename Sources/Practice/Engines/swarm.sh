@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Runs a command beside a real Docker Swarm, and takes the swarm away when the command ends:
+# Starts a real Docker Swarm, runs a command, and then removes the swarm:
 #
-#   swarm.sh run [--managers 3] [--workers 2] [--plain] -- COMMAND…
+#    swarm.sh run [--managers 3] [--workers 2] [--plain] -- COMMAND…
 #
-# --plain leaves the hosts without a swarm.
+# --plain starts the hosts, but does not form a swarm.
 #
-# Each host has its own dockerd, sshd, addresses and processes; the machine's kernel is all that they share. A reboot of a
-# host (`systemctl reboot` there) pulls its plug, and starts it again after EVENKEEL_LAB_DOWNTIME seconds (20).
-# COMMAND finds what it needs in the folder that EVENKEEL_SWARM_LAB names: id_ed25519, known_hosts, ssh_config,
-# hosts.tsv (name, address), NAME/docker.sock, logs/. The hosts have one image, lab/app, and no registry.
+# Each host has its own dockerd, sshd, addresses and processes. The hosts share only the kernel. `systemctl reboot`
+# kills a host, which starts again after EVENKEEL_LAB_DOWNTIME seconds (default: 20).
+# COMMAND gets a folder in EVENKEEL_SWARM_LAB with these files: id_ed25519, known_hosts, ssh_config, hosts.tsv (name,
+# address), NAME/docker.sock, logs/. The hosts have one image, lab/app, and no registry.
 set -Eeuo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -39,7 +39,7 @@ run() {
     read_arguments "$@"
     [ "$(id -u)" = 0 ] || fail "engines need root: run it with sudo"
     lab=$(mktemp -d "${TMPDIR:-/tmp}/evenkeel-swarm.XXXXXX")
-    # The kernel ends all processes of the lab with its first one, and that one with this script, whatever ends it.
+    # When this script ends for any reason, the kernel kills PID 1 of the lab, and with it all other lab processes.
     setpriv --pdeathsig KILL unshare --net --pid --mount --fork --kill-child --mount-proc \
         "$here/swarm.sh" inside "$lab" "$@" <&0 &
     trap "take_down $!" EXIT
@@ -47,7 +47,7 @@ run() {
     wait $!
 }
 
-# What is left of a run that failed are its logs.
+# Stops the lab and deletes its folder. Keeps the logs if the command failed.
 take_down() {
     local result=$? folder
     kill -KILL "$1" 2>/dev/null && wait "$1" 2>/dev/null || true
@@ -63,7 +63,7 @@ take_down() {
     exit "$result"
 }
 
-# Inside: the first process of the lab.
+# Runs as PID 1 inside the namespaces of the lab.
 inside() {
     lab=$1
     shift

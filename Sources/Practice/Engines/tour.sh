@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The commands that a person would type for a swarm, and what they answer. Run by swarm.sh:
+# The Swarm demo: prints and runs the commands that a user would type. Start it through swarm.sh:
 #
 #   swarm.sh run --workers 1 -- tour.sh EVENKEEL [RUN-OPTION…]
 set -Eeuo pipefail
@@ -20,7 +20,7 @@ step() {
 
 mkdir -p "$lab/site"
 cd "$lab/site"
-# The record goes with the demo.
+# Keep the run's state in the lab folder, so that it is deleted after the demo.
 export XDG_STATE_HOME=$lab/state
 write_settings
 create_service --name web --replicas 3 lab/app

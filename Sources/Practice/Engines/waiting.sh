@@ -1,9 +1,9 @@
-# Messages, servers in the background, and waiting without hope. Sourced, never run.
+# Functions for logging, starting background servers, and waiting with a timeout. Source this file.
 
 say() { printf 'lab: %4d s  %s\n' "$SECONDS" "$*"; }
 fail() { printf 'lab: %s\n' "$*" >&2; exit 1; }
 
-# Starts a server of the lab in the background, with a log of its own:  serve NAME COMMAND…
+# serve NAME COMMAND…: starts a server in the background, with its output in logs/NAME.log.
 declare -A servers=()
 serve() {
     local name=$1
@@ -12,8 +12,8 @@ serve() {
     servers[$name]=$!
 }
 
-# Repeats COMMAND until it succeeds:  wait_until SECONDS WHAT COMMAND…
-# A server that died ends the wait at once, since nothing in the lab restarts one.
+# wait_until SECONDS DESCRIPTION COMMAND…: repeats the command until it succeeds.
+# Fails at once if a server has exited, because the lab does not restart servers.
 wait_until() {
     local end=$((SECONDS + $1)) what=$2 name
     shift 2

@@ -30,8 +30,8 @@ while IFS=: read -r _ kind _; do
 done </proc/self/cgroup
 mount -o remount,ro sys/fs/cgroup
 
-# The kernel settings are those of the host, so only those of the network are writable. The kubelet insists on some
-# values, which it gets from files that are mounted over the real ones.
+# The machine shares its sysctls with the host, so only the network sysctls are writable. The kubelet requires certain
+# values for some others, so files with these values are mounted over them.
 mount -t proc proc proc
 mount --bind proc/sys proc/sys
 mount --bind proc/sys/net proc/sys/net

@@ -1,6 +1,6 @@
 #!/bin/bash
-# build.sh VERSION...: makes the nodes' system, and the packages and images of each Kubernetes version.
-# What an earlier call has made is kept, until this script or images.py changes.
+# build.sh VERSION...: builds the root file system of the nodes, and the packages and images of each Kubernetes version.
+# The results are cached until this script or images.py changes.
 set -euo pipefail
 # shellcheck source=Tests/Lab/kubeadm/folders.sh
 . "$(dirname "$0")/folders.sh"

@@ -112,7 +112,7 @@ def rollback(cluster: Cluster, evenkeel: Evenkeel) -> str:
     expect_equal("the kubelet's flags", kubelet_flags(), flags)
     expect_holds()
 
-    # The rollback of earlier playbooks left the flag in kubeadm-config.
+    # Simulate an earlier playbook, whose rollback left --emulated-version in kubeadm-config.
     settings = cluster.kubectl("get", "configmap", "kubeadm-config", "--namespace", "kube-system", "--output", "yaml")
     left = re.sub(r"(?m)^( +)extraArgs:$", '\\g<0>\n\\1- name: emulated-version\n\\1  value: "1.33"', settings)
     expect_equal("flags that the case has added", left.count("emulated-version"), 3)
@@ -129,7 +129,7 @@ def os_patch(cluster: Cluster, evenkeel: Evenkeel) -> str:
     """Both workers get a containerd with a changed conffile. Only worker-1 gets a kernel."""
     updates, config = str(HERE / "updates.sh"), "/etc/containerd/config.toml"
     cluster.run(updates, "kernel", "1")
-    # The first kernel is removed from /boot, or it would ask for the reboot by itself.
+    # Remove the first kernel from /boot. Otherwise that kernel alone would make a reboot necessary.
     cluster.ssh("worker-1", "apt-get update; apt-get install --yes linux-image-lab; rm /boot/vmlinuz-99.1-lab")
     cluster.run(updates, "kernel", "2")
     cluster.run(updates, "containerd", "1")
@@ -231,7 +231,7 @@ def etcd_fix(cluster: Cluster, evenkeel: Evenkeel) -> str:
 
 @dataclass(frozen=True)
 class Damage:
-    # A script that ends with 0 and leaves a node that cannot run pods.
+    # A script that exits with 0, but leaves the node unable to run pods.
     script: str
     repair: str
     # What `evenkeel status` must say, as a regular expression.
@@ -262,7 +262,7 @@ def broken_node(damage: Damage, timeout: str, cluster: Cluster, evenkeel: Evenke
     changed = [node for node in cluster.workers if cluster.ssh(node, f"ls {mark} 2>/dev/null || :")]
     expect(len(changed) == 1, f"exactly one node must get the step, and these got it: {changed}")
     expect_equal("cordoned nodes", [node for node in cluster.nodes if cluster.is_cordoned(node)], changed)
-    # Only a pod can find a broken network plugin, and without a probe pod that needs an uncordoned node.
+    # Only a pod can detect a broken network plugin. Without a probe pod, the node must be uncordoned for that.
     if damage != DAMAGES["network"] or "no probe pod" not in log:
         expect(f"{changed[0]}: uncordoned" not in log, f"{changed[0]} was uncordoned for a while")
     expect(code != 0, "the run ended with exit code 0")
@@ -285,7 +285,7 @@ class Case:
     shape: Shape
     test: Callable[[Cluster, Evenkeel], str]
     rights: tuple[Path, ...] = (RIGHTS,)
-    # Otherwise the case takes over the cluster of the case before, if that has passed and has the same shape.
+    # If false, the case reuses the cluster of the previous case, if that case passed and has the same shape.
     needs_new_cluster: bool = False
 
 

@@ -31,7 +31,7 @@ class ServiceCounts(TypedDict):
 
 
 class NodeState(TypedDict):
-    """A node's state, each time that it changed. `since` also reveals a change between two readings."""
+    """A node's state after a change. `since` also reveals a change between two polls."""
 
     node: str
     ready: str

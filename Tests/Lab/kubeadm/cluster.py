@@ -40,7 +40,7 @@ def wait_until(what: str, condition: Callable[[], bool], seconds: float = 120) -
 class Shape:
     control_planes: int
     workers: int
-    # The cluster has the first version. The nodes have the packages of all.
+    # The cluster starts with the first version. The nodes have the packages of all versions.
     versions: tuple[str, ...]
     has_workloads: bool = True
 

@@ -1,4 +1,4 @@
-"""Defects that machines have, for the case `planted-defects`. Those of one round are planted at the same time."""
+"""Machine defects for the case `planted-defects`. All defects of one round are planted at the same time."""
 
 import json
 import shlex
@@ -45,7 +45,7 @@ def changed(path: str, script: str) -> Change:
 
 
 def edited(path: str, expression: str) -> Change:
-    """The kubelet would read a temporary file of `sed -i` in the folder of the static pods."""
+    """Avoids `sed -i`, because the kubelet would read its temporary file as a static pod."""
     return changed(path, f"sed {shlex.quote(expression)} $file >/root/copy; mv /root/copy $file")
 
 
@@ -257,7 +257,7 @@ PATCHING = Round(("maintenance", *playbook_option("os-patch")), [
 
 ROUNDS = [FIRST, SECOND, THIRD, TWO_MINORS, PATCHING]
 
-# The case `kept-settings` has these on all nodes. They must cause no finding, and the upgrade must succeed.
+# The case `kept-settings` applies these changes to all nodes. They must cause no finding, and the upgrade must succeed.
 HARMLESS = {
     "/tmp without programs": mounted("/tmp", "noexec,mode=1777"),
     "a pin of apt on the old version": added(

@@ -74,7 +74,7 @@ def main(names: Sequence[str]) -> int:
     cases = chosen_cases(names)
     if subprocess.call([LAB, "check"]) != 0:
         return 1
-    # The names of the lab's network namespaces are the same for all checkouts.
+    # Only one run can use the lab, because all checkouts use the same names for network namespaces.
     with open("/run/lock/evenkeel-lab", "w") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

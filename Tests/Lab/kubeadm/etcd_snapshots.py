@@ -19,8 +19,8 @@ steps:
   - {name: take a snapshot, run: take_etcd_snapshot}
 """
 
-# Nothing is left at kubeadm's paths. The variable `servers` has the addresses of all members. The old API
-# server is killed, because it would wait 30 s for its watches.
+# Moves etcd from its static pod to a systemd service, and removes kubeadm's etcd files. The variable `servers` has the
+# addresses of all members. The old API server is killed, because it would wait 30 s for its watches.
 MOVE_TO_SERVICE = r"""
 cd /etc/kubernetes
 ssl=/etc/ssl/etcd/ssl name=$(hostname) pod=$(pgrep -x etcd-3.5)
@@ -53,7 +53,7 @@ rm -r pki/etcd pki/apiserver-etcd-client.*
 kill -KILL "$api"
 """
 
-# Runs in an empty folder that has the file `snapshot`.
+# Restores the file `snapshot` of the working directory, and prints the ConfigMap `mark` from it.
 RESTORE = """
 etcdutl snapshot restore snapshot --data-dir data >&2
 etcd --data-dir data >&2 &
@@ -71,7 +71,7 @@ def restored_mark(cluster: Cluster, node: str, snapshot: str) -> str:
 
 def expect_snapshots(cluster: Cluster, evenkeel: Evenkeel, mark: str, selector: str, nodes: list[str]) -> None:
     cluster.kubectl("patch", "configmap", "mark", "--patch", f'{{"data": {{"text": "{mark}"}}}}')
-    # The exit code says that the lab's etcd is too old for the next minor.
+    # Ignore the exit code: doctor fails because the lab's etcd is too old for the next minor version.
     _, diagnosis = evenkeel.attempt("doctor", "--ssh")
     expect("3 members" in diagnosis and "etcd on cp-" not in diagnosis, "doctor has not reached all members")
     expect("[etcd-" not in diagnosis, "doctor has a finding about etcd")

@@ -28,7 +28,7 @@ class Finding:
 class Answer:
     exit_code: int
     findings: list[Finding]
-    # All that the command has printed.
+    # The complete output of the command.
     text: str
 
 

@@ -13,7 +13,8 @@ from typing import TypedDict
 
 OCI = "application/vnd.oci.image."
 
-# Every etcd image has etcd 3.5. kubeadm gives two flags in the spelling of 3.6 if the tag says 3.6.
+# Every etcd image of the lab contains etcd 3.5. For a 3.6 tag, kubeadm passes two flags of 3.6, which this wrapper
+# translates.
 ETCD = b"""#!/bin/sh
 for flag; do shift; case $flag in
   --feature-gates=InitialCorruptCheck=true) flag=--experimental-initial-corrupt-check=true ;;
@@ -28,7 +29,7 @@ exec coredns -conf /dev/shm/Corefile
 """
 # The health check of kubeadm starts pause with -v, and waits for it to end.
 PAUSE = ["/bin/sh", "-c", "[ $0 != -v ] || exit 0; trap 'exit 0' TERM INT; while :; do sleep 86400 & wait $!; done"]
-# The sandbox image of the nodes' containerd, the workloads' image, and the etcd that Evenkeel asks for before 1.34.
+# The sandbox image of containerd, the image of the workloads, and the etcd that Evenkeel requires before 1.34.
 OTHER_IMAGES = ["registry.k8s.io/pause:3.10", "registry.k8s.io/lab/busybox:1", "registry.k8s.io/etcd:3.5.26-0"]
 BUSYBOX_COMMANDS = ["sh", "sleep", "cat", "sed", "httpd", "ls", "wget", "kill", "mkdir", "hostname", "true"]
 

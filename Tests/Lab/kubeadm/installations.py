@@ -36,7 +36,7 @@ class Installation(ABC):
 
     @abstractmethod
     def log(self) -> str:
-        """What the present process of `maintain` has written."""
+        """Returns the log of the current `maintain` process."""
 
     @abstractmethod
     def metrics(self) -> str: ...
@@ -46,7 +46,7 @@ class Installation(ABC):
         """Starts a new process with these settings."""
 
     def status(self) -> Any:
-        # The exit code tells the state of the run too.
+        # Ignore the exit code, which only reflects the state of the run.
         return json.loads(self.shell("evenkeel status --output json || :"))
 
     def hooks(self, event: str) -> list[Any]:
@@ -60,13 +60,13 @@ class Installation(ABC):
             try:
                 return bool(self.hooks(event))
             except CaseError:
-                # Its machine is rebooting, or its pod is being replaced.
+                # The machine of `maintain` is rebooting, or its pod is being replaced.
                 return False
 
         wait_until(f"the hook gets {event}", has_come, seconds)
 
     def wait_for_first_look(self) -> None:
-        """`maintain` names the next window when it has done all that is due."""
+        """`maintain` logs the next window when it has finished all work that is due."""
         wait_until("maintain has looked once", lambda: "the next window opens" in self.log())
 
     def copy(self, node: str, *files: object) -> None:
@@ -128,7 +128,7 @@ class Service(Installation):
 
 
 class Pod(Installation):
-    """The image in the cluster, by the manifest."""
+    """The container image, deployed with docs/evenkeel-in-cluster.yaml."""
 
     ACCESS = "ssh: {user: ops, identity: /etc/ssh-key/id_ed25519, knownHosts: /etc/ssh-key/known_hosts}"
 
@@ -171,7 +171,7 @@ class Pod(Installation):
         self.keep_log()
 
     def pods(self) -> list[Any]:
-        """Those that are not ending."""
+        """Returns the pods that are not terminating."""
         pods = self.cluster.get("pods", "--namespace", "evenkeel")["items"]
         return [pod for pod in pods if "deletionTimestamp" not in pod["metadata"]]
 
@@ -182,7 +182,7 @@ class Pod(Installation):
         return self.kubectl("logs", "deploy/evenkeel")
 
     def keep_log(self) -> None:
-        """A pod's log goes with the pod, so it is copied as it is written. The copying ends with the pod."""
+        """Streams the pod's log to a file, because the log is deleted with the pod."""
         name = self.pods()[0]["metadata"]["name"]
         with (self.cluster.logs / f"{name}.log").open("w") as log:
             command = [LAB, "run", "kubectl", "logs", "--namespace", "evenkeel", name, "--follow", "--timestamps"]

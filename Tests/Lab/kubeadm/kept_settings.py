@@ -22,7 +22,7 @@ API_SERVER_EDITS = f"""
 /^  volumes:/a\\  - {{name: audit, hostPath: {{path: /var/log/audit, type: DirectoryOrCreate}}}}
 s/cpu: 250m/cpu: 0.3/
 """
-# Another order, a comment and another spelling of a value are no changes.
+# These edits add maxPods. They also move a key, add a comment and rewrite a duration, which must not count as changes.
 KUBELET_EDITS = """
 /^syncFrequency:/d
 1i syncFrequency: "5000ms"  # as before

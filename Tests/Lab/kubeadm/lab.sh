@@ -16,14 +16,14 @@ run() { "${operator[@]}" "$@"; }
 on_node() { run ssh -F "$cluster/ssh_config" "$@"; }
 nodes() { [ ! -d "$cluster/nodes" ] || ls "$cluster/nodes"; }
 
-# Ends the namespace whose `unshare` process is in the file, unless another program has that process ID by now.
+# Kills the `unshare` process whose PID is in the given file, unless another program has reused that PID.
 end_namespace() {
   local pid
   pid=$(cat "$1" 2>/dev/null) || return 0
   if grep -qs unshare "/proc/$pid/comm"; then kill -KILL "$pid"; fi
 }
 
-# await SECONDS COMMAND...
+# await SECONDS COMMAND...: repeats the command until it succeeds, or fails after the timeout.
 await() {
   local end=$((SECONDS + $1))
   until "${@:2}" >/dev/null 2>&1; do
@@ -38,7 +38,7 @@ await_jobs() {
   for pid in "$@"; do wait "$pid"; done
 }
 
-# The site has the switch, the load balancer of the API, the package sources and the registry. It has no route out.
+# Starts the shared infrastructure: bridge, API load balancer, package sources and registry. It has no external route.
 start_site() {
   mkdir -p "$cluster/site/updates"
   touch "$cluster/site/updates/Packages"
@@ -128,8 +128,8 @@ SCRIPT
 kubeadm_config() {
   local election='[{name: leader-elect-lease-duration, value: 10s}, {name: leader-elect-renew-deadline, value: 8s},
     {name: leader-elect-retry-period, value: 1s}]' api='[]'
-  # By default an API server that ends waits for its watches until it is killed. Several API servers keep that default,
-  # because the way in which their clients move is under test.
+  # By default, a terminating API server waits for its watches until it is killed. The flag below avoids that delay.
+  # Clusters with several API servers keep the default, because the tests check how their clients fail over.
   [ "$1" != 1 ] || api='[{name: shutdown-send-retry-after, value: "true"}]'
   cat <<YAML
 apiVersion: kubeadm.k8s.io/v1beta4

@@ -15,7 +15,7 @@ groups=$(while IFS=: read -r _ kind path; do
   [ ! -d "/sys/fs/cgroup/${kind:-unified}" ] || echo "/sys/fs/cgroup/${kind:-unified}${path%/}/$net"
 done </proc/self/cgroup)
 
-# The machine has a second address, so that a test can tell a configured address from the default one.
+# Connects the machine to the bridge. A second IP address lets tests distinguish a configured address from the default.
 connect() {
   ip netns add "$net"
   ip -n evenkeel-lab-site link add "v$number" type veth peer name eth0 netns "$net" address "02:78:00:00:00:$number"

@@ -1,4 +1,4 @@
-"""The case `planted-defects`: each defect of defects.py is named before any node is cordoned."""
+"""The case `planted-defects`: each defect of defects.py is reported before any node is cordoned."""
 
 import os
 import re

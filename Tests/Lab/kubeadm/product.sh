@@ -1,9 +1,9 @@
 #!/bin/bash
-# product.sh PROGRAM: packs the program under test with the scripts of packaging/, into the lab's folder `product`:
-#   evenkeel.deb    the package
-#   libraries.tar   the libraries that the program needs and the nodes lack; a release has them built in
-#   image.tar       the container image
-# What an earlier call has made is kept, until the program or the packaging changes.
+# product.sh PROGRAM: packages the program under test with the scripts of packaging/, into the lab's folder `product`:
+#    evenkeel.deb    the package
+#    libraries.tar   the shared libraries that the nodes lack; a release links them statically
+#    image.tar       the container image
+# The results are cached until the program or the packaging changes.
 set -euo pipefail
 # shellcheck source=Tests/Lab/kubeadm/folders.sh
 . "$(dirname "$0")/folders.sh"

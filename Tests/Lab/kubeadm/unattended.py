@@ -1,4 +1,4 @@
-"""The two cases in which `evenkeel maintain` patches and reboots both workers, with nobody at a keyboard."""
+"""The two cases in which `evenkeel maintain` patches and reboots both workers unattended."""
 
 import json
 import math
@@ -11,12 +11,12 @@ from evenkeel import Evenkeel
 from installations import Installation, Pod, Service
 
 WORKERS = "!node-role.kubernetes.io/control-plane"
-# A run stays at work in front of this gate, so that a pause comes at a known moment.
+# This gate blocks a run, so that the test can pause the run at a known point.
 CLOSED_GATE = "gates: [{name: approved, approval: /etc/evenkeel/approved, timeout: 10m}]\n"
 
 
 def maintenance(opening: float, hours: int) -> str:
-    """The settings with one daily window. Another length makes it another window."""
+    """Returns settings with one daily window. A window with another length counts as a new window."""
     start, end = (time.strftime("%H:%M", time.gmtime(each)) for each in (opening, opening + hours * 3600))
     return f'maintenance: [{{playbook: os-patch, selector: "{WORKERS}", windows: ["daily {start}-{end}"]}}]\n'
 
@@ -26,7 +26,7 @@ def publish_kernel(cluster: Cluster, number: int) -> None:
 
 
 def install_kernel(cluster: Cluster, number: int) -> None:
-    """Its file is removed from /boot, or it would ask for a reboot by itself."""
+    """Removes the kernel from /boot afterwards, so that it does not make a reboot necessary."""
     publish_kernel(cluster, number)
     for node in cluster.workers:
         cluster.ssh(node, f"apt-get update; apt-get install --yes linux-image-lab; rm /boot/vmlinuz-99.{number}-lab")
@@ -51,7 +51,7 @@ def expect_patched(cluster: Cluster, number: int, before: dict[str, int]) -> Non
 
 
 def expect_done(maintain: Installation) -> str:
-    """`status` and the metrics tell that both workers were done. Returns the text of the outcome."""
+    """Checks that `status` and the metrics show that both workers were done. Returns the text of the outcome."""
     entries = maintain.status()["maintenance"]["entries"]
     outcomes = [(each["name"], each["outcome"], each["nodesDone"], each["nodesLeft"]) for each in entries]
     expect_equal("outcomes in the status", outcomes, [("os-patch", "done", 2, 0)])
@@ -67,7 +67,7 @@ def expect_done(maintain: Installation) -> str:
 
 
 def expect_done_and_told(maintain: Installation) -> None:
-    """The hook has heard the same, once, and of no trouble."""
+    """Also checks that the hook got this outcome once, and no `blocked` event."""
     text = expect_done(maintain)
     messages = maintain.hooks("windowEnded")
     outcomes = [(each["maintenance"], each["outcome"], each["nodesDone"], text in each["text"]) for each in messages]
@@ -145,7 +145,7 @@ def maintain_pod(cluster: Cluster, evenkeel: Evenkeel) -> str:
     expect_equal("nodes of the last run", [each["node"] for each in status["nodes"]], ["worker-1"])
     expect_equal("processes of the last run", len(status["hands"]), 2)
 
-    # A pod that had forgotten the window would install this kernel.
+    # If the new pod did not know that the window is already done, it would install this kernel.
     publish_kernel(cluster, 6)
     pod.restart(settings)
     pod.wait_for_first_look()

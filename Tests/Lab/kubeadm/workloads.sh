@@ -40,9 +40,9 @@ YAML
 }
 
 printf '%s\n' 'apiVersion: v1' 'kind: Namespace' 'metadata: {name: shop}'
-# The replicated ones serve for 3 more seconds after SIGTERM, until kube-proxy has removed their endpoint.
+# The replicated workloads serve for 3 more seconds after SIGTERM, until kube-proxy has removed their endpoint.
 workload Deployment web 3 10.96.0.101 1 3 'maxUnavailable: 1'
 workload StatefulSet db 2 10.96.0.102 1 3 'minAvailable: 1'
 workload Deployment cart 2 10.96.0.103 2 3
-# This one has an outage whenever it moves. It is longer than the 3 seconds by which the report may differ.
+# `solo` has an outage whenever its pod moves. The outage is longer than the 3-second tolerance of the report check.
 workload Deployment solo 1 10.96.0.104 5 0

@@ -1,5 +1,5 @@
-# Asks services for /health 20 times a second each, their names resolved anew each time:  clients.py FILE SERVICE[:PORT]…
-# One line an answer: the time, the service, `ok` or `failed` with the reason.
+# clients.py FILE SERVICE[:PORT]…: requests /health from each service 20 times per second, with a new DNS lookup each
+# time. Writes one line per request to FILE: the time, the service, and `ok` or `failed` with the reason.
 import socket
 import sys
 import threading

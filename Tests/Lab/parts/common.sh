@@ -1,8 +1,8 @@
-# What the lab's scripts share. Sourced, never run.
+# Functions that the lab's scripts share. Source this file.
 
 . "$here/../../Sources/Practice/Engines/waiting.sh"
 
-# One request to the API as its administrator:  api METHOD PATH [BODY-FILE [CONTENT-TYPE]]
+# api METHOD PATH [BODY-FILE [CONTENT-TYPE]]: sends one request to the API server as the administrator.
 api() {
     local method=$1 path=$2 body=${3:-} type=${4:-application/json}
     local request=(--silent --show-error --fail-with-body --max-time 20 --request "$method"

@@ -1,22 +1,23 @@
-# Certificates, tokens and kubeconfigs of the lab, good ones and bad ones alike. Sourced, never run.
+# Creates valid and invalid certificates, tokens and kubeconfigs for the lab. Source this file.
 
 new_key() { openssl ecparam -genkey -name prime256v1 -noout -out "$1" 2>/dev/null; }
 
-# new_authority NAME: a certificate authority of its own.
+# new_authority NAME: creates a self-signed CA.
 new_authority() {
     local at=$lab/pki/$1
     new_key "$at.key"
     openssl req -x509 -new -key "$at.key" -subj "/CN=evenkeel lab $1" -days 2 -out "$at.crt"
 }
 
-# new_certificate NAME SUBJECT EXTENSION [START END]: signed by the cluster's authority, valid now unless dates are given.
+# new_certificate NAME SUBJECT EXTENSION [START END]: creates a certificate that the cluster's CA signs. Without dates,
+# it is valid for two days.
 new_certificate() {
     local at=$lab/pki/$1 subject=$2 extension=$3
     local dates=(-days 2)
     [ $# -lt 5 ] || dates=(-startdate "$4" -enddate "$5")
     new_key "$at.key"
     openssl req -new -key "$at.key" -subj "$subject" -out "$at.csr"
-    # `openssl ca`, not `x509`: only it can sign something that has expired already.
+    # Unlike `openssl x509`, `openssl ca` can sign a certificate that has already expired.
     openssl ca -batch -notext -config "$lab/pki/ca.conf" -extfile <(echo "$extension") "${dates[@]}" \
         -in "$at.csr" -out "$at.crt" 2>>"$lab/logs/openssl.log"
 }
@@ -77,7 +78,7 @@ write_credentials() {
     admin_token=$(openssl rand -hex 16)
     powerless_token=$(openssl rand -hex 16)
     peer_token=$(openssl rand -hex 16)
-    # token,user,uid,groups
+    # The columns are: token, user, uid, groups.
     printf '%s\n' "$admin_token,lab-token,1,system:masters" "$powerless_token,lab-powerless,2," \
         "$peer_token,lab-peer,3,system:masters" >"$lab/pki/tokens.csv"
 

@@ -8,7 +8,7 @@ import threading
 import boto3
 from moto.server import ThreadedMotoServer
 
-# Standard error is for the address.
+# Silence the request log, because the caller reads the address from stderr.
 logging.getLogger("werkzeug").setLevel(logging.ERROR)
 server = ThreadedMotoServer(ip_address="127.0.0.1", port=0, verbose=False)
 server.start()

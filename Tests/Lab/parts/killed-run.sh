@@ -1,12 +1,13 @@
-# A run that is killed again and again. Sourced, never run; $program, $kills and `say` are those of who sources it.
+# Functions that kill and resume a run repeatedly. The script that sources this file defines $program, $kills and `log`.
 
-# A run that was killed before it wrote anything down has not begun.
+# Chooses `resume`, or `run` if the run was killed before it wrote its journal.
 choose_command() {
     command=(resume)
     "$program" status --state-dir state >/dev/null 2>&1 || [ $? != 1 ] || command=(run plan.json)
 }
 
-# Kills the run at random moments, each time after at most so many seconds, and goes on with it:  carry_out SECONDS
+# run_with_kills SECONDS: kills and resumes the run $kills times, each time after at most SECONDS. Then finishes the
+# run.
 carry_out() {
     local longest=$1 killed=0 failures=0 pause command=(run plan.json)
     while [ "$killed" -lt "$kills" ]; do
@@ -19,7 +20,7 @@ carry_out() {
             say "killed after $pause s"
         else
             wait $! && return
-            # Nobody can log in to a machine that reboots at this moment.
+            # The command fails if it cannot log in to a host that is rebooting, so try again.
             failures=$((failures + 1))
             [ "$failures" -lt 20 ] || break
             sleep 1

@@ -1,9 +1,9 @@
-# The nodes' addresses, their simulated kubelets and their SSH. Sourced, never run.
+# Sets up the nodes' addresses, their simulated kubelets and their sshd. Source this file.
 # shellcheck shell=bash disable=SC2154 # control-plane.sh sets the variables.
 
 node_name() { echo "node-$1"; }
 
-# What the API calls the node's InternalIP, and what the tests dial. sshd listens on both.
+# Each node has an InternalIP for the API, and a loopback address for the tests. sshd listens on both.
 internal_address() { echo "10.66.0.$1"; }
 loopback_address() { echo "127.0.66.$1"; }
 
@@ -45,7 +45,7 @@ ready_nodes() {
 }
 all_nodes_ready() { [ "$(ready_nodes)" = "$nodes" ]; }
 
-# A locked account, which is what "!" means, is refused even with the right key; the copy is seen by the lab alone.
+# sshd refuses a locked account ("!" in /etc/shadow) even with a valid key. Only the lab sees this unlocked copy.
 unlock_own_account() {
     [ -r /etc/shadow ] || return 0
     sed "s/^$(id -un):!*/$(id -un):*/" /etc/shadow >"$lab/shadow"
@@ -53,7 +53,7 @@ unlock_own_account() {
     mount --bind "$lab/shadow" /etc/shadow
 }
 
-# Here all machines are one. So each session is told that the other members of etcd are in another network namespace.
+# All nodes share one machine. A fake `readlink` makes each SSH session see only its own node's etcd member as local.
 give_members_their_machines() {
     local number address
     mkdir -p "$lab/bin"
@@ -88,7 +88,7 @@ start_sshd() {
         printf '%s\n' 'AuthenticationMethods publickey' 'PermitRootLogin prohibit-password' 'UsePAM no' 'UseDNS no' \
             'StrictModes no' 'PrintMotd no' 'PidFile none' 'MaxStartups 200' 'MaxSessions 100' 'LogLevel VERBOSE' \
             'Subsystem sftp internal-sftp'
-        # A shell that sshd starts reads its user's start-up files, which may do, or wait for, anything.
+        # Change HOME so that logins skip the user's shell startup files, which could have side effects or block.
         echo "SetEnv HOME=$lab"
         [ "$members" = 1 ] || give_members_their_machines
     } >"$lab/sshd_config"

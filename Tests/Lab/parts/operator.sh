@@ -1,5 +1,5 @@
-# The operator's machine: a network of its own, from which one sshd of the lab can be reached, the jump host, and nothing
-# else. A command runs there by `nsenter --net=/proc/$(cat operator_pid)/ns/net`. Sourced, never run.
+# Creates the operator's machine: a network namespace that can reach only the jump host. Source this file.
+# To run a command there, use `nsenter --net=/proc/$(cat operator_pid)/ns/net`.
 
 jump_address=10.67.0.1
 
@@ -20,7 +20,7 @@ prepare_operator() {
     echo "$machine" >"$lab/operator_pid"
 }
 
-# One sshd listens on sixteen addresses at most, so the jump host has its own.
+# One sshd can listen on at most 16 addresses, so the jump host has a separate sshd.
 start_jump_host() {
     local key
     read -r _ key _ <"$lab/ssh_host_key.pub"

@@ -1,5 +1,5 @@
-# An apt of our own beside the machine's: it knows bookworm's sources, and leaves /etc/apt and /var/lib/apt alone. Sourced,
-# never run; `work` names the folder for what it needs, and `fail` ends the script with a line.
+# Runs apt with the sources of Debian bookworm, without changing /etc/apt or /var/lib/apt.
+# The script that sources this file defines the temporary folder $work and the function `fail`.
 
 private_apt() {
     local command=$1
@@ -9,7 +9,7 @@ private_apt() {
         -o Acquire::Languages=none -o Acquire::Retries=3 "$@"
 }
 
-# Reads the lists of the mirror that this machine already uses; apt checks their signatures.
+# Downloads the package lists from the mirror that this machine uses. apt checks their signatures.
 begin_private_apt() {
     local mirror='' kind tool
     for tool in apt-get dpkg-deb dpkg-source; do
@@ -17,7 +17,7 @@ begin_private_apt() {
     done
     [ -r /usr/share/keyrings/debian-archive-keyring.gpg ] ||
         fail "Debian's archive keys are missing: run Tests/Lab/debian-packages.sh debian-archive-keyring"
-    # `|| true`: read fails when apt knows no such archive, and the next line says so.
+    # `read` fails if apt has no Debian source. The next command reports that.
     read -r mirror < <(apt-get indextargets --format '$(REPO_URI)' \
         'Created-By: Packages' 'Origin: Debian' 'Label: Debian' 'Component: main') || true
     [ -n "$mirror" ] || fail "apt on this machine has no Debian archive: run apt-get update"

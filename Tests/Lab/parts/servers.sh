@@ -1,8 +1,7 @@
-# The cluster's servers, all on 127.0.0.1. Sourced, never run.
+# Starts etcd and the Kubernetes control plane on loopback addresses. Source this file.
 # shellcheck shell=bash disable=SC2154 # control-plane.sh sets the variables.
 
-# What the users with tokens ask for is written down, one line of JSON a request, and who deletes pods; the lab's own servers
-# use certificates.
+# The audit log gets all requests of the token users, and all pod deletions. The control plane itself uses certificates.
 write_audit_policy() {
     cat >"$lab/audit.yaml" <<POLICY
 apiVersion: audit.k8s.io/v1
@@ -18,7 +17,7 @@ rules:
 POLICY
 }
 
-# Where a node's member of etcd listens. A single one is at 127.0.0.1, as on every machine of its own.
+# Prints the address of a node's etcd member. A single member listens on 127.0.0.1, as on a real node.
 member_address() { if [ "$members" = 1 ]; then echo 127.0.0.1; else loopback_address "$1"; fi; }
 
 start_etcd() {
@@ -53,8 +52,8 @@ start_control_plane() {
     [ "$minor" -ge 23 ] || insecure_port=(--port=0)
     # Before 1.29 this controller was a part of `nodelifecycle`.
     [ "$minor" -lt 29 ] || taint_eviction=(--controllers taint-eviction-controller)
-    # Without generous rates the controllers throttle themselves, and replacements arrive late. A node is called lost only
-    # after two minutes, since a busy machine delays the heartbeats.
+    # The high API rate limits keep the controllers from throttling, which would delay replacement pods. The node grace
+    # period is two minutes, because a busy machine delays heartbeats.
     local client=(--kubeconfig "$lab/kubeconfig-admin" --kube-api-qps 200 --kube-api-burst 400)
     serve kube-controller-manager "$programs/kube-controller-manager" "${client[@]}" --leader-elect=false \
         --bind-address 127.0.0.1 "${insecure_port[@]}" --cert-dir "$lab/pki/controllers" \

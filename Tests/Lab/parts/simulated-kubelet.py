@@ -80,7 +80,7 @@ class API:
 
     def lines(self, method: str, path: str, body: Object | None, timeout: float) -> Iterator[bytes]:
         content = "application/strategic-merge-patch+json" if method == "PATCH" else "application/json"
-        # The tests tell the kubelets' requests in the audit log by this User-Agent.
+        # The tests identify the kubelets' requests in the audit log by this User-Agent.
         headers = {"Content-Type": content, "User-Agent": "simulated-kubelet"}
         data = None if body is None else json.dumps(body).encode()
         request = urllib.request.Request(self.server + path, data, headers, method=method)
@@ -238,7 +238,8 @@ class PodWorker(threading.Thread):
         metadata = pod["metadata"]
         self.advance(pod)
         status = self.status(pod)
-        # This also corrects what others wrote: the node controller marks the pods of a silent node as not ready.
+        # This also restores readiness after the node controller has marked the pods of an unreachable node as not
+        # ready.
         if self.summary(status) != self.summary(pod["status"]):
             patch = {"metadata": {"resourceVersion": metadata["resourceVersion"]}, "status": status}
             self.node.api.request("PATCH", f"{self.path}/status", patch)

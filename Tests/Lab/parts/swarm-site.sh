@@ -1,4 +1,4 @@
-# The hosts of a swarm, their availability, and a look at what a run has left there. Sourced, never run.
+# Functions that set the availability of swarm nodes, and find what a run has left behind. Source this file.
 
 . "$here/../../Sources/Practice/Engines/hosts.sh"
 
@@ -8,7 +8,8 @@ availability() {
     for name; do engine m1 node update --availability "$state" "$name" >/dev/null; done
 }
 
-# What people would find of a run that is over:  leftovers [HOST-THAT-IS-CLOSED]
+# leftovers [IGNORED-HOST]: prints the Lease, inactive nodes, labels and constraints that a finished run has left
+# behind.
 leftovers() {
     local service
     engine m1 config ls --format '{{.Name}}' | grep evenkeel-lease || true

@@ -1,7 +1,7 @@
-# The workloads of a file, created one by one through the API and awaited. Sourced, never run.
+# Creates the workloads of a JSON file, and checks whether they are ready. Source this file.
 # shellcheck shell=bash disable=SC2154 # control-plane.sh sets the variables.
 
-# The API takes no list, and every kind has its own address.
+# The API accepts no List, so each object is posted to the path of its kind.
 create_workloads() {
     local path object
     while IFS=$'\t' read -r path object; do
@@ -13,7 +13,7 @@ create_workloads() {
         | [$group + $namespace + "/" + (.kind | ascii_downcase) + "s", tojson] | join("\t")' "$1")
 }
 
-# Simulated containers never end by themselves: the pods of a job that is labelled `lab: finishes` are ended here.
+# Marks the pods with the label `lab: finishes` as Succeeded, because simulated containers never exit.
 finish_jobs() {
     local path body=$lab/succeeded.json
     echo '{"status": {"phase": "Succeeded"}}' >"$body"
@@ -23,7 +23,7 @@ finish_jobs() {
         jq -r '.items[] | select(.status.phase == "Running") | "/api/v1/namespaces/\(.metadata.namespace)/pods/\(.metadata.name)"')
 }
 
-# settled GROUP TEST: whether the jq TEST holds for all objects at that address.
+# all_match PATH FILTER: succeeds if the jq filter is true for all objects at /apis/PATH.
 settled() { api GET "/apis/$1" | jq --exit-status "[.items[] | $2] | all"; }
 
 workloads_settled() {
