@@ -118,7 +118,7 @@ struct WebCourier: OrderCourier {
 
     /// What a bundle with this order may have, in bytes.
     private func size(of text: Data) throws -> Int {
-        let files = try SignedText(file: text).read(Order.self).files ?? []
+        let files = try SignedText(file: text).read(Order.self).carried
         // Each file has a header, and is filled up to whole blocks; some programs end an archive with 10 kB of nothing.
         return files.reduce(text.count + (32 << 10)) { $0 + $1.bytes + 2 * TarHeader.size }
     }

@@ -56,6 +56,17 @@ struct OrderWebTests {
         }
     }
 
+    @Test func `the size limit of a bundle includes the program that it carries`() async throws {
+        try await with { site, _ in
+            let padding = String(repeating: "#", count: 100_000)
+            try site.writeProgram(#"exec "$PROGRAM" "$@""# + "\n" + padding)
+            try await site.order("1.order", "--action renew --program next", for: "--reports \(Self.reports)")
+            try await site.run("bundle 1.order --file web/in/1.bundle")
+            try site.scratch.write("1.bundle\n", to: "web/in/orders.txt")
+            try await site.look().says("the new program is in use")
+        }
+    }
+
     @Test func `a bundle whose download was broken off is gone on with`() async throws {
         try await with { site, web in
             try site.writeProgram()
