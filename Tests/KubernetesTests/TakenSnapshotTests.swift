@@ -61,6 +61,33 @@ struct TakenSnapshotTests {
         #expect(!text.contains("\"uid\"") && !uids.contains { text.contains($0) })
     }
 
+    @Test(arguments: [
+        (#""labels":{"team":"a"}"#, #""replicas":1"#, true),
+        (#""labels":{}"#, #""paused":true"#, false),
+        (#""labels":{}"#, #""strategy":{"rollingUpdate":{"maxUnavailable":1}}"#, false),
+        (#""annotations":{"argocd.argoproj.io/tracking-id":"falcon"}"#, #""replicas":1"#, false),
+        (#""labels":{"argocd.argoproj.io/instance":"falcon"}"#, #""replicas":1"#, false),
+        (#""labels":{"kustomize.toolkit.fluxcd.io/name":"falcon"}"#, #""replicas":1"#, false),
+        (#""labels":{"helm.toolkit.fluxcd.io/name":"falcon"}"#, #""replicas":1"#, false),
+    ])
+    func `a snapshot keeps what forbids a start-first move`(metadata: String, spec: String, startsFirst: Bool) throws {
+        let podSpec = #""nodeName":"n1","containers":[{"name":"c","image":"i"}]"#
+        let items = [
+            #"{"kind":"Node","metadata":{"name":"n1"}}"#,
+            object("solo", kind: "Deployment", metadata, spec: spec),
+            object("solo-5d4f", kind: "ReplicaSet", owner("Deployment", "solo"), spec: #""replicas":1"#),
+            object("solo-5d4f-x", kind: "Pod", owner("ReplicaSet", "solo-5d4f"), spec: podSpec),
+        ]
+        let original = try folder.write("0.json", #"{"kind":"List","items":[\#(items.joined(separator: ","))]}"#)
+        let taken = try SnapshotReader.take(from: [original])
+        let anonymous = try text(taken.anonymous().snapshot)
+        #expect(!anonymous.contains("falcon"))
+        for path in try [original, folder.write("1.json", text(taken)), folder.write("2.json", anonymous)] {
+            let cluster = try SnapshotReader.read(paths: [path], startsFirst: true)
+            #expect(cluster.pods.map(\.startsFirst) == [startsFirst], "\(path)")
+        }
+    }
+
     @Test func `nothing is kept that no rule reads`() throws {
         let manifest = #"{\"apiVersion\":\"policy/v1beta1\",\"kind\":\"PodDisruptionBudget\",\"password\":\"hidden1\"}"#
         let text = """

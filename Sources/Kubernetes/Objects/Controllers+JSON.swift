@@ -68,8 +68,8 @@ struct Controller: Hashable {
         syncAnnotations.contains { head.annotations[$0] != nil } || syncLabels.contains { head.labels[$0] != nil }
     }
 
-    private static let syncAnnotations = ["argocd.argoproj.io/tracking-id"]
-    private static let syncLabels = [
+    static let syncAnnotations = ["argocd.argoproj.io/tracking-id"]
+    static let syncLabels = [
         "argocd.argoproj.io/instance", "kustomize.toolkit.fluxcd.io/name", "helm.toolkit.fluxcd.io/name",
     ]
 

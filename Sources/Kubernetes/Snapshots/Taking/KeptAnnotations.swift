@@ -27,7 +27,7 @@ enum KeptAnnotations {
     )
 
     /// It matters that they are there, not what they say.
-    private static let marks: Set<String> = [
-        Pod.mirrorAnnotation, Node.scaleDownAnnotation, Claim.boundAnnotation,
-    ]
+    private static let marks: Set<String> = Set(
+        [Pod.mirrorAnnotation, Node.scaleDownAnnotation, Claim.boundAnnotation] + Controller.syncAnnotations
+    )
 }

@@ -42,6 +42,15 @@ extension Shape {
         ["spec": .object(controllerSpec.merging(["template": restingTemplate]) { $1 })]
     ) { $1 }
 
+    private static let deployment = idleController.merging(
+        ["metadata": .object(head.merging(["labels": syncLabels]) { $1 })]
+    ) { $1 }
+
+    /// The labels of Argo CD and Flux decide whether a Deployment may start its new pod first.
+    private static let syncLabels = Shape.object(
+        Dictionary(uniqueKeysWithValues: Controller.syncLabels.map { ($0, Shape.name) })
+    )
+
     /// Tells which budgets are for a workload that has no pods at present.
     private static let restingTemplate = Shape.object(["metadata": .object(["labels": .labels])])
 
@@ -49,7 +58,8 @@ extension Shape {
         "replicas": .plain, "minReadySeconds": .plain, "podManagementPolicy": .plain,
         "ordinals": .object(["start": .plain]),
         "updateStrategy": .object(["type": .plain, "rollingUpdate": .object(["partition": .plain])]),
-        "strategy": .object(["type": .plain, "rollingUpdate": .object(["maxSurge": .plain])]),
+        "strategy": .object(["type": .plain, "rollingUpdate": .object(["maxSurge": .plain, "maxUnavailable": .plain])]),
+        "paused": .plain,
         "backoffLimit": .plain, "backoffLimitPerIndex": .plain, "maxFailedIndexes": .plain,
         "podFailurePolicy": .object(["rules": .list(failureRule)]),
     ]
@@ -65,7 +75,7 @@ extension Shape {
         "Pod": ["metadata": podHead, "spec": podSpec, "status": podStatus],
         "Node": ["metadata": nodeHead, "spec": nodeSpec, "status": nodeStatus],
         // Their pods never move, or are made by what they make.
-        "DaemonSet": idleController, "Deployment": idleController,
+        "DaemonSet": idleController, "Deployment": deployment,
         "PodDisruptionBudget": budget,
         "PersistentVolumeClaim": claim, "PersistentVolume": volume,
         "StorageClass": [
