@@ -17,7 +17,7 @@ package struct Evenkeel: AsyncParsableCommand {
               evenkeel run plan.json
               evenkeel report
 
-            See it at work on a simulated cluster:
+            Try it on a simulated cluster:
 
               evenkeel demo
 

@@ -126,7 +126,7 @@ extension CampaignRun {
         do {
             switch try await control.cordon(node: node, owner: setup.run.id) {
             case .cordoned where wasOut:
-                report(.notice("\(node) was given back while it was drained: it is cordoned again"))
+                report(.notice("\(node) was uncordoned during its drain: it is cordoned again"))
                 return [.foundOpen(node: node), .cordoned(node: node)]
             case .cordoned, .alreadyOurs:
                 // It goes on without that where annotations may not be written.
@@ -277,7 +277,7 @@ extension CampaignRun {
         guard let progress = rollout.nodes[node], progress.stepsDone > 0, let known = progress.machineID,
             !identity.machineID.isEmpty, identity.machineID != known
         else { return nil }
-        report(.notice("\(node) is another machine than before: its maintenance begins anew"))
+        report(.notice("\(node) is now a different machine: its maintenance starts again"))
         return Set(progress.changed + [0]).sorted(by: >).map { step in
             .undone(node: node, step: step, report: StepReport(name: "gone with its machine", outcome: .alreadyDone))
         }

@@ -102,7 +102,7 @@ extension CampaignRun {
             let reason = "was given back meanwhile, and is cordoned by \(owner ?? "somebody else") now"
             return [.nodeFailed(node: node, phase: .servicing, reason: reason)]
         case .cordoned:
-            report(.notice("\(node) was given back before its service had ended: it is drained again first"))
+            report(.notice("\(node) was uncordoned before its maintenance had ended: it is drained again first"))
             return [.foundOpen(node: node), .cordoned(node: node)]
         }
     }

@@ -45,7 +45,7 @@ extension CampaignRun {
         } catch let error as ControlError {
             report(
                 .notice(
-                    "the campaign's state cannot be kept in the cluster, so no other machine can take it over: \(error)"
+                    "the state of the run cannot be stored in the cluster, so no other machine can take it over: \(error)"
                 )
             )
         }
@@ -74,7 +74,7 @@ extension CampaignRun {
             )
         } catch let error as ControlError {
             self.keeper = nil
-            report(.notice("the campaign's state is not kept in the cluster any more: \(error)"))
+            report(.notice("the state of the run is no longer stored in the cluster: \(error)"))
         }
     }
 }

@@ -334,7 +334,7 @@ package actor CampaignRun {
         guard let known = knownNodes, !known.contains(node.name) else { return }
         knownNodes?.insert(node.name)
         let version = node.kubeletVersion.map { " with kubelet \($0)" } ?? ""
-        report(.notice("\(node.name) has joined the cluster\(version): this campaign is not about it"))
+        report(.notice("\(node.name) has joined the cluster\(version): it is not part of this run"))
     }
 
     private func recordReadiness(of node: Node) async throws {

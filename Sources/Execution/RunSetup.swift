@@ -134,7 +134,7 @@ extension ExecutionError: CustomStringConvertible {
                 + "nothing was changed; take it back with `evenkeel resume --from-cluster`"
         case .journalCutOff(let instant):
             return "the record on this machine ends before \(instant), when the cluster was told more of this run: "
-                + "was journal.sqlite-wal deleted or left out of a copy, or has a copy of this folder gone on elsewhere? "
+                + "was journal.sqlite-wal deleted or not copied, or was the run resumed from a copy of this folder? "
                 + "Nothing was changed; "
                 + "continue with `evenkeel resume --from-cluster --state-dir EMPTY-FOLDER`"
         case .unreadableCopy:

@@ -37,7 +37,7 @@ extension WindowSchedule {
             try windows.map { window in
                 guard let zone = ZoneClock(systemZone: window.zone, from: now) else {
                     throw Objection(
-                        "\(window.zone) is no time zone, or means several: \(NamedZone.form)",
+                        "\(window.zone) is not a time zone, or means several: \(NamedZone.form)",
                         isUsage: true
                     )
                 }

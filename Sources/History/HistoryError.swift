@@ -38,12 +38,12 @@ extension HistoryError: CustomStringConvertible {
         case .cannotOpen(let file, let reason):
             "cannot open \(file): \(reason); name another folder with --state-dir"
         case .failed(let file, let reason):
-            "cannot use \(file): \(reason); check the disk's room and the file's permissions"
+            "cannot use \(file): \(reason); check the free disk space and the file's permissions"
         case .unreadable(let file, let run, let sequence):
             "\(file) holds an entry that cannot be read (run \(run), entry \(sequence)): use the release that wrote it"
         case .broken(let file, let run, let sequence):
             "\(file) is damaged: entry \(sequence) of run \(run) is not as it was written, or the one before it is missing: "
-                + "restore the file from a copy, or look at the cluster's nodes before you move it away and plan again"
+                + "restore the file from a copy, or check the cluster's nodes before you move it away and plan again"
         case .runExists(let file, let run):
             "\(file) holds another run \(run) already: resume that one, or name another folder with --state-dir"
         case .noSuchRun(let file, let run):

@@ -24,9 +24,9 @@ extension HistoryTransfer {
                 "line \(number) cannot be read: export or copy the history again, or use the release that wrote it; "
                     + "nothing was taken in"
             case .mixed(let run):
-                "\(run) is recorded here as another machine had it: export it there with this release; nothing was taken in"
+                "\(run) is recorded here as another machine had it: export it there with this release; nothing was imported"
             case .cutOff(let number):
-                "the history breaks off after line \(number): export or copy it again; nothing was taken in"
+                "the history is truncated after line \(number): export or copy it again; nothing was imported"
             }
         }
     }

@@ -19,7 +19,7 @@ package struct RunLock: ~Copyable {
             let holder = Self.holder(descriptor)
             close(descriptor)
             throw Objection(
-                "a run on this cluster is at work already\(holder): look with `evenkeel status`, "
+                "a run on this cluster is at work already\(holder): check it with `evenkeel status`, "
                     + "stop it with `evenkeel pause`"
             )
         }

@@ -117,7 +117,7 @@ extension PlaybookPicture {
             lines += ["", "inputs"] + inputs.map { "  \($0.text)" }
         }
         if let needed {
-            lines += ["", "leaves out the nodes on which nothing is to be done"]
+            lines += ["", "skips the nodes on which nothing is to be done"]
             if withScripts { lines += needed.split(separator: "\n").map { "  \($0)" } }
         }
         lines += section("checks that change nothing", \.preflight, withScripts)

@@ -9,7 +9,7 @@ package enum DocumentTrouble {
         case DecodingError.keyNotFound(let key, let context):
             "\(place(context.codingPath + [key])) is missing"
         case DecodingError.valueNotFound(_, let context):
-            "\(place(context.codingPath)) is null: give it a value, or leave it out"
+            "\(place(context.codingPath)) is null: give it a value, or remove it"
         case DecodingError.typeMismatch(let type, let context):
             "\(place(context.codingPath)) must be \(form(of: type))"
         case DecodingError.dataCorrupted(let context) where context.codingPath.isEmpty:

@@ -35,7 +35,9 @@ extension PlanSource {
         guard let data = try GivenFile.contents(of: path),
             let names = ReplacedNames(text: try WrittenText.decode(data, of: path))
         else {
-            throw Objection("\(path): is no list of names: name the file that `evenkeel snapshot --names` has written")
+            throw Objection(
+                "\(path): is not a list of names: name the file that `evenkeel snapshot --names` has written"
+            )
         }
         do { return try restored(with: names) } catch let objection as Objection {
             throw Objection("\(path): \(objection)")

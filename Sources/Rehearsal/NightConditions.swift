@@ -76,7 +76,7 @@ extension FaultRates {
             let parts = text.split(separator: "=", maxSplits: 1)
             guard let fault = parts.first.flatMap({ Fault(rawValue: String($0)) }) else {
                 let names = Fault.allCases.map(\.rawValue).joined(separator: ", ")
-                throw Objection("--fault \(text): is no fault: use one of \(names)", isUsage: true)
+                throw Objection("--fault \(text): is not a fault: use one of \(names)", isUsage: true)
             }
             guard parts.count == 2, parts[1].hasSuffix("%"), let percent = Double(parts[1].dropLast()),
                 (0...100).contains(percent)

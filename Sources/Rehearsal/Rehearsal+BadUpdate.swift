@@ -11,7 +11,7 @@ package struct BadUpdate: Sendable, Hashable, Encodable {
 extension Rehearsal {
     /// The same nights, in each of which no node is Ready after its service.
     package func badUpdate(nights count: Int) async -> BadUpdate {
-        progress.begin("playing an update that is bad for every node", of: count)
+        progress.begin("simulating an update that is bad for every node", of: count)
         var bad = self
         bad.conditions.rates = .none
         bad.conditions.rates.badUpdate = 1

@@ -85,7 +85,7 @@ package struct RehearsalText {
     var users: [String] {
         guard !report.workloads.isEmpty else { return ["No workload was down in any run."] }
         var table = TextTable([
-            .left("WORKLOAD", mayShrink: true), .right("DOWN IN"), .right("LONGEST"), .right("NIGHT"),
+            .left("WORKLOAD", mayShrink: true), .right("DOWN IN"), .right("LONGEST"), .right("RUN"),
         ])
         for entry in report.workloads.prefix(Self.mostWorkloads) {
             table.add([

@@ -86,7 +86,7 @@ package struct ActiveProbes: Sendable {
         let outcome = await withTaskGroup(of: Void.self) { group in
             group.addTask {
                 do { try await run() } catch is CancellationError {} catch {
-                    note("evenkeel: the probes look no more: \(error)")
+                    note("evenkeel: the probes have stopped: \(error)")
                 }
             }
             defer { group.cancelAll() }

@@ -18,7 +18,7 @@ struct DemoTests {
             let paused = URL(filePath: #filePath).deletingLastPathComponent()
                 .appending(path: "../Released/aedf5816/paused")
             try FileManager.default.copyItem(atPath: paused.path, toPath: scratch.path("record"))
-            try await scratch.run("demo --keep record", exits: 64).says("name another folder").omits("practice cluster")
+            try await scratch.run("demo --keep record", exits: 64).says("name another folder").omits("simulated cluster")
         }
     }
 }

@@ -41,7 +41,10 @@ extension Processes {
                     case .full: #expect([.exited(0), .exited(4)].contains(failed.status), "\(failed.errors)")
                     case .readOnly:
                         failed.ends(.exited(1))
-                        #expect(last.contains("journal.sqlite") && last.contains("check the disk's room"), "\(last)")
+                        #expect(
+                            last.contains("journal.sqlite") && last.contains("check the free disk space"),
+                            "\(last)"
+                        )
                     }
                     for node in await site.cordoned() where node != Site.bystander {
                         #expect(last.contains(node), "\(node) is cordoned, and nobody says so: \(last)")

@@ -64,7 +64,7 @@ struct PlanOutputTests {
 
     @Test func `a stop that no node makes is told of`() async throws {
         let line = "plan upgrade --snapshot shop.json --to 1.36.2 --through 1.35.6"
-        try await SmallShop.with { try await $0.run(line).says("--through 1.35.6", "leads through v1.36.2") }
+        try await SmallShop.with { try await $0.run(line).says("--through 1.35.6", "passes through v1.36.2") }
     }
 
     @Test func `obstacles in the way of every node are exit code 3`() async throws {

@@ -59,7 +59,7 @@ struct RenewalTests {
             try await site.orderRenewal()
             var begun = 0
             let result = try await site.tool.run(["agent", "--state-dir", "state"], with: .terminate) { line in
-                if line.contains("looks for orders every") { begun += 1 }
+                if line.contains("checks for orders every") { begun += 1 }
                 return begun == 2
             }
             result.ends(.exited(0)).says("in use")

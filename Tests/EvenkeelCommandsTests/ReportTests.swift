@@ -40,7 +40,7 @@ extension Processes {
 
         @Test(arguments: [
             ("", "is no header"), ("hello\n", "is no header"), (header + "{\n", "line 2 cannot be read"),
-            (header, "breaks off after line 1"),
+            (header, "is truncated after line 1"),
         ])
         func `a history that is refused leaves no folder behind`(text: String, clue: String) async throws {
             try await Scratch.with { scratch in

@@ -31,7 +31,7 @@ extension Processes {
                 try await site.run("lock show --kubeconfig on-node").prints(exactly: free)
                 try reach(site, via: "[127.0.78.99, 127.0.78.1]")
                 let note = try await site.run("lock show").prints(exactly: free).errors
-                #expect(note.hasPrefix("note: 127.0.78.99:") && note.hasSuffix("; another way is taken\n"), "\(note)")
+                #expect(note.hasPrefix("note: 127.0.78.99:") && note.hasSuffix("; trying another route\n"), "\(note)")
             }
         }
 

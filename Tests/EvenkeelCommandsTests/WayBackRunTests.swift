@@ -57,7 +57,7 @@ extension Processes {
         @Test func `what cannot be promised is refused, and the confirmation upgrades every node`() async throws {
             let refusals = [
                 ("1.37.1", "leads over one minor"), ("1.36", "needs the patch too"),
-                ("1.36.2 --selector a=b", "leave out --selector"),
+                ("1.36.2 --selector a=b", "remove --selector"),
             ]
             try await withTrial { site in
                 for (words, reason) in refusals {

@@ -29,7 +29,7 @@ struct FaultTests {
         }
         #expect(acknowledged.count > 3)
         let text = try #require(error?.description)
-        #expect(text.contains("full") && text.contains("check the disk's room") && !text.contains("\n"), "\(text)")
+        #expect(text.contains("full") && text.contains("check the free disk space") && !text.contains("\n"), "\(text)")
         let next = try site.open()
         #expect(try await next.events() == acknowledged)
         try await next.record(.resumed)

@@ -131,7 +131,7 @@ struct KubeconfigTests {
             config(user: "exec: {command: aws, apiVersion: v1, interactiveMode: Always}"),
             "the plugin aws, which asks for a login each time (interactiveMode: Always)," + unsupported
         ),
-        (config(user: "token: t, as: admin"), "acting as somebody else (as)" + unsupported),
+        (config(user: "token: t, as: admin"), "impersonation (as)" + unsupported),
         (config(user: "client-certificate-data: QQ=="), "user “u1” has no client-key" + compare),
         (config(user: "client-certificate-data: '*'"), "client-certificate-data is no base64" + compare),
         (config(cluster: "server: h6443"), "server “h6443” is no http or https URL" + compare),

@@ -12,7 +12,7 @@ package struct HandInheritance {
     /// - Parameter old: the node that had them, in the cluster or deleted.
     package func inherit(from old: String, by node: String) async throws -> Inheritance {
         guard let register = backend.register else {
-            throw Objection("\(backend.system) keeps nothing that a node could inherit")
+            throw Objection("\(backend.system) has no node metadata to copy")
         }
         let missing = try await register.inheritance(from: old, for: node)
         try refuseDrivingOff(missing, from: node, in: try await backend.snapshot())

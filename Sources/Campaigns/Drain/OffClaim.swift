@@ -68,7 +68,7 @@ package struct OffClaim: Hashable, Sendable {
         }
         await shell.close()
         if let answer {
-            throw Objection("\(node.name): is not proven off, as SSH does not meet silence: \(answer)")
+            throw Objection("\(node.name): is not proven off, as the SSH connection did not time out: \(answer)")
         }
     }
 

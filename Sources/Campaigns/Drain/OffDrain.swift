@@ -93,7 +93,7 @@ package struct OffDrain: Sendable {
             return try await drain.run {
                 let holder = ClusterLock.holder(for: Self.purpose)
                 if case .heldBy(let other, _) = try await backend.acquireLease(holder: holder, duration: .seconds(30)) {
-                    throw CommandFailure("the cluster was taken over by \(other): look at \(node)'s taints yourself")
+                    throw CommandFailure("the cluster was taken over by \(other): check \(node)'s taints yourself")
                 }
                 return SystemTime().now < end && !isInterrupted.withLock { $0 }
             } note: {

@@ -27,7 +27,7 @@ package struct OffNodeSite: DeadNodeControl {
         _ access: SSHAccess
     ) async throws {
         guard let control = backend.offNodes else {
-            throw Objection("\(backend.system) has no way to empty a node whose machine is off: remove it there")
+            throw Objection("\(backend.system) cannot drain a node whose machine is off: remove it there")
         }
         self.control = control
         guard let node else { return }

@@ -15,13 +15,15 @@ package struct UpgradeStops {
         for text in texts {
             func refuse(_ reason: String) -> Objection { Objection("--through \(text): \(reason)", isUsage: true) }
             guard let stop = Version(text), stop.patch != nil else {
-                throw refuse("is no version with a patch: write it as 1.35.6")
+                throw refuse("is not a version with a patch: write it as 1.35.6")
             }
             guard stop.major == target.major, stop.minor < target.minor else {
-                throw refuse("is no minor before \(target): leave it out")
+                throw refuse("is not a minor version before \(target): remove this option")
             }
             if let other = found.first(where: { $0.minor == stop.minor }) {
-                throw refuse("the way leads through v\(stop.major).\(stop.minor) once, and \(other) is named already")
+                throw refuse(
+                    "the upgrade passes through v\(stop.major).\(stop.minor) once, and \(other) is named already"
+                )
             }
             found.append(stop)
         }
@@ -48,6 +50,6 @@ package struct UpgradeStops {
         if unused.isEmpty { return nil }
         let way = path.hops.map { "\($0.version)" }.joined(separator: ", ")
         let options = unused.map { "--through \($0)" }.joined(separator: " ")
-        return "\(options): no node stops there (the upgrade leads through \(way))"
+        return "\(options): no node stops there (the upgrade passes through \(way))"
     }
 }

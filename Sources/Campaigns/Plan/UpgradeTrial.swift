@@ -96,7 +96,7 @@ package struct AfterTrial {
         if others.isEmpty, behaviour?.minor == version.minor { return }
         let who = others.keys.min().map { "the API server of \($0)" } ?? "the API server"
         throw CommandFailure(
-            "--rollback: \(who) no longer behaves as \(version), so nothing can be promised of the way back"
+            "--rollback: \(who) no longer behaves as \(version), so a rollback may not be safe"
         )
     }
 

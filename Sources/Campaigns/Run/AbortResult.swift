@@ -35,7 +35,7 @@ struct AbortResult: Encodable {
         if left.isEmpty { return }
         throw CommandFailure(
             "\(run) is aborted, but \(left.count) of its nodes stay cordoned: \(left.map(\.node).joined(separator: ", ")): "
-                + "look at them, then give each back, as with `\(command)`",
+                + "check them, then uncordon each, for example with `\(command)`",
             code: .halted
         )
     }

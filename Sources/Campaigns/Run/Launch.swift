@@ -310,7 +310,7 @@ package struct Launch: Sendable {
             if left.isEmpty { throw error }
             if let successor = await successor(in: run, at: site, after: error) {
                 let names = left.joined(separator: ", ")
-                throw CommandFailure("\(error); \(successor) has gone on with it, and sees to \(names)")
+                throw CommandFailure("\(error); \(successor) has resumed it, and is now responsible for \(names)")
             }
             throw CommandFailure("\(error); \(farewell(to: left))")
         }

@@ -35,7 +35,7 @@ struct OffNode {
         guard case .replace(let name, _) = plan.campaign.purpose else {
             if !isAsked { return nil }
             throw CommandFailure(
-                "a machine that is off cannot come back to service, as this plan wants: leave it out, and replace it by "
+                "a machine that is off cannot return to service, as this plan requires: skip it, and replace it with "
                     + "`evenkeel plan replace NODE`",
                 code: .usage
             )

@@ -4,11 +4,11 @@ import Terminal
 
 /// How scripts become root where sudo asks for a password.
 struct SudoOptions: ParsableArguments {
-    @Flag(help: "Ask for the password that sudo wants, on a terminal that does not show it.")
+    @Flag(help: "Prompt for the sudo password on the terminal, without echo.")
     var askSudoPassword = false
 
     @Option(
-        help: "A file of your own (mode 600) whose first line is the password that sudo wants.",
+        help: "A file that you own (mode 600) with the sudo password in its first line.",
         completion: .file()
     )
     var sudoPasswordFile: String?
@@ -26,7 +26,7 @@ struct SudoOptions: ParsableArguments {
         if askSudoPassword {
             guard SecretPrompt.canAsk else {
                 throw CommandFailure(
-                    "--ask-sudo-password: nobody can be asked: give --sudo-password-file",
+                    "--ask-sudo-password: there is no terminal for the prompt: give --sudo-password-file",
                     code: .usage
                 )
             }

@@ -26,7 +26,7 @@ extension SiteOptions {
         defer { isConnecting.lower() }
         // Later on a run is at work on these machines, and tells what it does.
         let note: @Sendable (String) -> Void = { reason in
-            if isConnecting.isRaised { Console.note("note: \(reason); another way is taken") }
+            if isConnecting.isRaised { Console.note("note: \(reason); trying another route") }
         }
         if let swarm = swarm(settings) {
             return try await connect(swarm, settings, access: access, passedOver: note)

@@ -53,7 +53,7 @@ extension SiteOptions {
             let option = options.first(where: { $0.systems.without.contains(other) })
         else { return }
         throw CommandFailure(
-            "\(option.name): is for \(option.systems.name), and this cluster \(other.words): leave it out",
+            "\(option.name): is for \(option.systems.name), and this cluster \(other.words): remove this option",
             code: .usage
         )
     }

@@ -9,8 +9,8 @@ struct BoardCommand: AsyncParsableCommand {
         commandName: "board",
         abstract: "Shows a run in the browser, live, and its report at the end.",
         discussion: """
-            The page is for reading only. It shows which nodes are in maintenance, what they wait for, and the health of the \
-            workloads. Ctrl-C ends it, and does not touch the run.
+            The page is read-only. It shows which nodes are in maintenance, what they wait for, and the health of the \
+            workloads. Ctrl-C stops the page, not the run.
 
               evenkeel board
               evenkeel run plan.json --board          with the run itself

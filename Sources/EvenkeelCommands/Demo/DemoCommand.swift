@@ -16,16 +16,16 @@ struct DemoCommand: AsyncParsableCommand {
         commandName: "demo",
         abstract: "Upgrades a simulated cluster of 12 nodes in 3 zones, with real SSH, and leaves nothing behind.",
         discussion: """
-            Starts a practice cluster and an SSH server, both on loopback addresses only, then plans the upgrade, runs it \
-            and reports. Takes a minute or two. One of the machines is slow: the others do not wait for it.
+            Starts a simulated cluster and an SSH server, both on loopback addresses only, then plans the upgrade, \
+            runs it and reports. Takes a minute or two. One of the machines is slow: the others do not wait for it.
 
               evenkeel demo
               evenkeel demo --pace wave          to see the difference
               evenkeel demo --state-dir demo
               evenkeel report --state-dir demo --output html > report.html
 
-            With --swarm it reboots the hosts of a real Docker Swarm instead, on engines of its own. That takes some five \
-            minutes, and needs root and Docker:
+            With --swarm it reboots the hosts of a real Docker Swarm instead, on separate Docker engines. That takes \
+            about five minutes, and needs root and Docker:
 
               sudo evenkeel demo --swarm
             """
@@ -34,7 +34,7 @@ struct DemoCommand: AsyncParsableCommand {
     @Option(help: "Seed for the simulation: another number gives another cluster.")
     var seed: UInt64 = 1
 
-    @Option(help: "When nodes start: eager or wave, as `evenkeel run --pace` has it.")
+    @Option(help: "When nodes start: eager or wave, as for `evenkeel run --pace`.")
     var pace: PolicySettings.Pace?
 
     @Option(
@@ -46,14 +46,14 @@ struct DemoCommand: AsyncParsableCommand {
     )
     var keep: String?
 
-    @Flag(help: "Service a real Docker Swarm on this machine instead.")
+    @Flag(help: "Use a real Docker Swarm on this machine instead.")
     var swarm = false
 
     @OptionGroup var verbosity: VerbosityOptions
 
     func validate() throws {
         if swarm, keep != nil {
-            throw ValidationError("--state-dir: the demo of a swarm keeps no record: leave it out")
+            throw ValidationError("--state-dir: the demo of a swarm keeps no record: remove this option")
         }
     }
 
@@ -106,7 +106,7 @@ struct DemoCommand: AsyncParsableCommand {
     /// Ends the demo as a failure would, so that nothing is left behind.
     static func interruption(keeping record: String?) async throws {
         for await _ in await UnixSignalsSequence(trapping: endingSignals) {
-            let left = record.map { "the practice cluster is gone, and only the record in \($0) is left" }
+            let left = record.map { "the simulated cluster is gone, and only the record in \($0) is left" }
             throw CommandFailure("interrupted: \(left ?? "the demo leaves nothing behind")", code: .interrupted)
         }
     }
@@ -120,7 +120,7 @@ struct DemoTour: Sendable {
     let runOptions: [String]
 
     func walk() async throws {
-        Console.note("A practice cluster of 12 nodes in 3 zones is up. This is what you would type:\n")
+        Console.note("A simulated cluster of 12 nodes in 3 zones is up. This is what you would type:\n")
         let target = ["--to", "1.36.2", "--playbook", "upgrade.yaml", "--max-out", "3"]
         let state = record.map { ["--state-dir", $0] } ?? []
         try await step(["plan", "upgrade"] + target + state + ["--save", "plan.json"])

@@ -14,9 +14,9 @@ struct DoctorCommand: AsyncParsableCommand {
         commandName: "doctor",
         abstract: "Finds what would go wrong in maintenance, and before the next releases of Kubernetes.",
         discussion: """
-            Nothing is changed. Each finding has its numbers and what to do about it. With --ssh it also logs in to the nodes \
-            and looks at disk space, clocks, certificates and the kubelets' arguments there, and on control-plane nodes at \
-            etcd: its members, leader, alarms and database.
+            Nothing is changed. Each finding comes with its numbers and a fix. With --ssh it also logs in to the nodes \
+            and checks disk space, clocks, certificates and kubelet arguments. On control-plane nodes it checks etcd: \
+            its members, leader, alarms and database.
 
               evenkeel doctor
               evenkeel doctor --ssh

@@ -7,9 +7,9 @@ import Terminal
 struct CordonCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "cordon",
-        abstract: "Cordons nodes, and records whose cordon it is.",
+        abstract: "Cordons nodes, and records you as the owner of the cordon.",
         discussion: """
-            A cordon of another owner stays as it is. Nothing changes while a run is at work.
+            A cordon of another owner stays as it is. Nothing changes while a run is active.
 
               evenkeel cordon worker-7 worker-8
               evenkeel cordon worker-7 --dry-run
@@ -54,8 +54,8 @@ struct UncordonCommand: AsyncParsableCommand {
               evenkeel uncordon worker-7 --owner run-20261125101500-a1b2c3
               evenkeel uncordon worker-7 --owner none --dry-run
 
-            Exit codes: 0 all are schedulable; 1 some are left cordoned, and it says whose cordon that is, or still have the \
-            taint of a machine that is off.
+            Exit codes: 0 all are schedulable; 1 some stay cordoned (the output names the owner), or still have the \
+            out-of-service taint.
             """
     )
 
@@ -97,7 +97,7 @@ struct UncordonCommand: AsyncParsableCommand {
                 let left = states.left
                 if !left.isEmpty {
                     throw CommandFailure(
-                        "left cordoned: \(left.joined(separator: ", ")): name whose cordon to undo with --owner"
+                        "left cordoned: \(left.joined(separator: ", ")): name the owner of the cordon with --owner"
                     )
                 }
                 if !states.busy.isEmpty {

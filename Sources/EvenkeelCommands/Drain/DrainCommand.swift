@@ -12,18 +12,19 @@ struct DrainCommand: AsyncParsableCommand {
         commandName: "drain",
         abstract: "Drains one node within all PodDisruptionBudgets, and leaves it cordoned.",
         discussion: """
-            Before the first pod leaves, the drain proves that every pod has a place to go, and it waits for each \
-            replacement. If it fails, or you press Ctrl-C, the node is uncordoned again, unless it was cordoned before.
+            Before the first eviction, the drain proves that every pod fits on another node. It waits for each \
+            replacement pod. If it fails, or you press Ctrl-C, the node is uncordoned again, unless it was cordoned \
+            before.
 
               evenkeel drain worker-7 --dry-run
               evenkeel drain worker-7 --timeout 10m
               evenkeel drain worker-7 \\
-                --waive "bare-pod shop/debug until 2026-12-24: nobody needs it"
+                --waive "bare-pod shop/debug until 2026-12-24: not needed"
 
-            Pods cannot end on a dead machine. If you prove with --powered-off or --off-check that it is off, Kubernetes 1.26 \
-            and later removes them: the drain sets the taint node.kubernetes.io/out-of-service until the pods are gone and \
-            their volumes are detached. A machine that still runs could write to the same volumes as the replacement pods. So \
-            a node that is Ready, or that answers over SSH, never counts as off.
+            Pods cannot terminate on a dead machine. If you prove with --powered-off or --off-check that it is off, \
+            Kubernetes 1.26 and later removes them: the drain sets the taint node.kubernetes.io/out-of-service until \
+            the pods are gone and their volumes are detached. A machine that still runs could write to the same \
+            volumes as the replacement pods. So a node that is Ready, or that answers over SSH, never counts as off.
 
               evenkeel drain worker-7 \\
                 --off-check 'ipmitool -H "bmc-$NODE" power status | grep -q off'
@@ -34,7 +35,7 @@ struct DrainCommand: AsyncParsableCommand {
             """
     )
 
-    @Argument(help: "The node to empty.")
+    @Argument(help: "The node to drain.")
     var node: String
 
     @Flag(help: "Say pod by pod what would happen, and why; nothing is changed.")
@@ -44,7 +45,7 @@ struct DrainCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Powered-off node") var off: OffOptions
 
-    @Flag(help: "Delete the Node object in the end, since the machine that is off does not come back.")
+    @Flag(help: "Delete the Node object at the end, if the powered-off machine will not return.")
     var deleteNode = false
 
     @Option(help: "text or json: what is printed at the end.")
@@ -71,10 +72,10 @@ struct DrainCommand: AsyncParsableCommand {
             throw ValidationError("--delete-node: is for a machine that is off: add --powered-off or --off-check")
         }
         if !dryRun, !snapshot.cluster.isEmpty {
-            throw ValidationError("--snapshot: a snapshot cannot be drained: add --dry-run, or leave it out")
+            throw ValidationError("--snapshot: a snapshot cannot be drained: add --dry-run, or remove this option")
         }
         if off.isAsked, !snapshot.cluster.isEmpty {
-            throw ValidationError("--snapshot: a snapshot tells of no machine that is off: leave it out")
+            throw ValidationError("--snapshot: cannot be used for a powered-off node: remove this option")
         }
     }
 

@@ -7,7 +7,7 @@ import Playbooks
 struct DrainOptions: ParsableArguments {
     @Option(
         help:
-            "How long the pods may take to leave and to run elsewhere, for example 10m; by default the settings' timeouts.drain.",
+            "The timeout for evicting the pods and starting their replacements, for example 10m; by default timeouts.drain in the settings file.",
         transform: Self.duration
     )
     var timeout: Duration?

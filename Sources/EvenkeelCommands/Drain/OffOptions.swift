@@ -6,7 +6,7 @@ struct OffOptions: ParsableArguments {
     @Option(
         name: .customLong("powered-off"),
         help: ArgumentHelp(
-            "Confirm that the machine is powered off: repeat the node's name. Its pods are then removed without it.",
+            "Confirm that the machine is powered off: repeat the node's name. Its pods are then deleted without waiting for the kubelet.",
             valueName: "node"
         )
     )
@@ -23,7 +23,7 @@ struct OffOptions: ParsableArguments {
     @Flag(
         inversion: .prefixedNo,
         help: ArgumentHelp(
-            "Take a control-plane node's member out of etcd too, through the other control-plane nodes over SSH. By default where its Node object is deleted."
+            "Also remove the etcd member of a control-plane node, over SSH on the other control-plane nodes. By default only if its Node object is deleted."
         )
     )
     var removeEtcdMember: Bool?

@@ -10,14 +10,14 @@ struct ExecCommand: AsyncParsableCommand {
         commandName: "exec",
         abstract: "Runs a command on all nodes, or on the addresses of a file.",
         discussion: """
-            With a hosts file no cluster is needed. The words after -- go to the user's shell on each machine, as ssh does it: \
-            quote what is not meant for the shell here.
+            With a hosts file no cluster is needed. The words after -- go to the user's shell on each machine, as with \
+            ssh: quote what your local shell must not expand.
 
               evenkeel exec --selector pool=gpu -- systemctl is-active kubelet
               evenkeel exec --hosts-file hosts --user ops --identity key -- uname -r
               evenkeel exec --hosts-file hosts --stdin inventory.sh -- sh -s
 
-            Exit codes: 0 the command ended with 0 everywhere, 1 it did not, 64 wrong usage, 130 interrupted.
+            Exit codes: 0 the command succeeded on all machines, 1 it did not, 64 wrong usage, 130 interrupted.
             """
     )
 

@@ -7,7 +7,7 @@ import Terminal
 struct FactsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "facts",
-        abstract: "Collects what the nodes say of themselves: system, kernel, disks, clock, certificates.",
+        abstract: "Collects facts from the nodes: operating system, kernel, disks, clock, certificates.",
         discussion: """
               evenkeel facts --selector node-role.kubernetes.io/control-plane
               evenkeel facts --hosts-file hosts --output json

@@ -20,7 +20,7 @@ struct HostOptions: ParsableArguments {
     @Option(help: "How many machines at once.")
     var parallel = 64
 
-    @Option(help: "How long it may take on each machine, for example 90s or 5m.")
+    @Option(help: "The timeout on each machine, for example 90s or 5m.")
     var timeout = "5m"
 
     func validate() throws {
@@ -37,7 +37,7 @@ struct HostOptions: ParsableArguments {
         }
         guard let limit = DurationText.parse(timeout), limit > .zero else {
             throw CommandFailure(
-                "--timeout \(timeout): is no duration: write it as 90s or 5m, up to 8760h",
+                "--timeout \(timeout): is not a duration: write it as 90s or 5m, up to 8760h",
                 code: .usage
             )
         }
@@ -67,7 +67,7 @@ struct HostOptions: ParsableArguments {
         var wanted = LabelSelector()
         if let selector {
             guard let parsed = LabelSelector(text: selector) else {
-                let fix = "is no label selector: write it as pool=gpu,!spot"
+                let fix = "is not a label selector: write it as pool=gpu,!spot"
                 throw CommandFailure("--selector \(selector): \(fix)", code: .usage)
             }
             wanted = parsed

@@ -24,7 +24,7 @@ struct HistoryCommand: AsyncParsableCommand {
 struct HistoryListCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "list",
-        abstract: "Lists runs and drains, the newest first: who began each, with which plan, and how it stands.",
+        abstract: "Lists runs and drains, the newest first: who started each, with which plan, and its status.",
         discussion: """
               evenkeel history list --output json
             """

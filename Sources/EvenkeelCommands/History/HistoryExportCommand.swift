@@ -8,8 +8,8 @@ struct HistoryExportCommand: AsyncParsableCommand {
         commandName: "export",
         abstract: "Writes everything that was recorded as JSON Lines, to carry it out of a closed site.",
         discussion: """
-            Runs with all their entries, samples, and what `evenkeel watch` observed. It may hold what steps printed: treat \
-            it as you treat the record itself.
+            The export contains runs with all their entries, samples, and what `evenkeel watch` observed. It may \
+            contain the output of steps: protect it like the state folder.
 
               evenkeel history export --state-dir /var/lib/evenkeel/site-a > site-a.jsonl
 
@@ -24,7 +24,7 @@ struct HistoryExportCommand: AsyncParsableCommand {
     )
     var state: String?
 
-    @Option(help: "The cluster's name, where runs on several clusters are recorded.")
+    @Option(help: "The cluster's name, if runs on several clusters are recorded.")
     var clusterName: String?
 
     func run() async throws {

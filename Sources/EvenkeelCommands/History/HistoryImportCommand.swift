@@ -7,13 +7,13 @@ import Terminal
 struct HistoryImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "import",
-        abstract: "Imports a file from `evenkeel history export`; what is recorded here already stays.",
+        abstract: "Imports a file from `evenkeel history export`; existing records are kept.",
         discussion: """
-            What is there already stays as it is, so the same file can be taken in again.
+            Existing records do not change, so it is safe to import the same file again.
 
               evenkeel history import customer-a.jsonl --state-dir ./customer-a
 
-            Exit codes: 0 done, 1 failed (nothing was taken in), 64 wrong usage.
+            Exit codes: 0 done, 1 failed (nothing was imported), 64 wrong usage.
             """
     )
 
@@ -22,7 +22,7 @@ struct HistoryImportCommand: AsyncParsableCommand {
 
     @Option(
         name: .customLong("state-dir"),
-        help: ArgumentHelp("The folder to take it into.", valueName: "folder"),
+        help: ArgumentHelp("The state folder to import into.", valueName: "folder"),
         completion: .directory
     )
     var state: String

@@ -12,19 +12,19 @@ struct HistoryShowCommand: AsyncParsableCommand {
         abstract:
             "Shows what happened to a node, or in a run: who, when, from where, with which plan, and each step.",
         discussion: """
-            For a node, all runs on this machine count, or the one that --run names.
+            For a node, it shows all runs recorded on this machine, or only the one that --run names.
 
               evenkeel history show worker-3
               evenkeel history show run-20260731090000-3fa9c1 --output json
             """
     )
 
-    @Argument(help: "A node's name, or a run's.")
+    @Argument(help: "A node name or a run ID.")
     var subject: String
 
     @OptionGroup var records: RecordOptions
 
-    @Option(name: .customLong("run"), help: "Of a node only what happened in this run.")
+    @Option(name: .customLong("run"), help: "For a node: show only this run.")
     var runID: String?
 
     @Option(help: "text or json.")

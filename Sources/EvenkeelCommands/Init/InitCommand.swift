@@ -10,10 +10,10 @@ import Terminal
 struct InitCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init",
-        abstract: "Writes a settings file for your cluster, with what it finds there.",
+        abstract: "Reads your cluster and writes a settings file for it.",
         discussion: """
-            Reads the cluster and logs in to its nodes once. It changes nothing there. If you do not say how to log in, it \
-            tries your own name, as `ssh NODE` does, and then root.
+            Reads the cluster and logs in to its nodes once. It changes nothing there. If you do not say how to log \
+            in, it tries your user name, as `ssh NODE` does, and then root.
 
               evenkeel init
               evenkeel init --context prod --user ops

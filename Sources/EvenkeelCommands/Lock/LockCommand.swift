@@ -48,16 +48,16 @@ struct LockBreak: AsyncParsableCommand {
         commandName: "break",
         abstract: "Breaks the lock of a run, which then stops before its next write.",
         discussion: """
-            The run leaves everything as it is at that moment; what it has cordoned stays cordoned until the same plan is run \
-            again. To end a run in good order, press Ctrl-C where it runs.
+            The run leaves everything as it is at that moment; what it has cordoned stays cordoned until the same plan \
+            is run again. To stop a run safely, press Ctrl-C where it runs.
 
               evenkeel lock break --holder run-20261125101500-a1b2c3
 
-            Exit codes: 0 the lock is free now, 1 another run holds it than you named.
+            Exit codes: 0 the lock is free now, 1 a different run holds it.
             """
     )
 
-    @Option(help: "Who has it, as `evenkeel lock show` says: nothing is done where it is another one by now.")
+    @Option(help: "The holder, as `evenkeel lock show` prints it. Nothing is done if the holder has changed.")
     var holder: String
 
     @OptionGroup(title: "Cluster") var site: SiteOptions

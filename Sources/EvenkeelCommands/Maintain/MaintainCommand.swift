@@ -13,12 +13,12 @@ import Terminal
 struct MaintainCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "maintain",
-        abstract: "Does the maintenance of the settings in each window, without anybody at a keyboard.",
+        abstract: "Runs the maintenance from the settings file in each window, unattended.",
         discussion: """
-            In each window it asks which nodes need the playbook, plans them, and runs the plan as `evenkeel run` does. What \
-            keeps a node in service is told, with its fix, to the hooks for `blocked`. Every window ends with one outcome, \
-            which `evenkeel status` shows. After a failed node or `evenkeel pause`, nothing starts until a person has resumed \
-            or aborted the run. Clock and settings are read again every minute.
+            In each window it asks which nodes need the playbook, plans them, and runs the plan as `evenkeel run` \
+            does. The hooks for `blocked` receive each obstacle, with its fix. Every window ends with one outcome, \
+            which `evenkeel status` shows. After a failed node or `evenkeel pause`, nothing starts until a person has \
+            resumed or aborted the run. Clock and settings are read again every minute.
 
               maintenance:
                 - playbook: os-patch
@@ -35,7 +35,7 @@ struct MaintainCommand: AsyncParsableCommand {
             """
     )
 
-    @Flag(help: "Do what is due now, and end.")
+    @Flag(help: "Run the maintenance that is due now, and exit.")
     var once = false
 
     @Option(

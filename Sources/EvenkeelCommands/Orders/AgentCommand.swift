@@ -23,10 +23,10 @@ struct AgentCommand: AsyncParsableCommand {
             """
     )
 
-    @Flag(help: "Look once, follow what is there, report, and end.")
+    @Flag(help: "Check for orders once, run them, report, and exit.")
     var once = false
 
-    @Flag(help: "The clock of this machine is right now, also if it was ahead before.")
+    @Flag(help: "Accept this machine's clock as correct, even if it showed a later time before.")
     var trustClock = false
 
     @Flag(help: .hidden)
@@ -52,7 +52,7 @@ struct AgentCommand: AsyncParsableCommand {
             }
             let pause = settings.orders.every
             try await untilSignalled([{ try await look(again: pause, agent) }, machines.watch]) {
-                Console.note("evenkeel: looks for orders every \(DurationLabel.text(pause)); Ctrl-C ends it")
+                Console.note("evenkeel: checks for orders every \(DurationLabel.text(pause)); Ctrl-C ends it")
             }
         }
     }

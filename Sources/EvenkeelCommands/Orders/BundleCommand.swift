@@ -10,11 +10,11 @@ import Terminal
 struct BundleCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "bundle",
-        abstract: "Puts a signed order and its files into one file to carry.",
+        abstract: "Packs a signed order and its files into one archive.",
         discussion: """
-            The files are those that the playbook brings to the nodes, for example packages and images, or the new program of \
-            the agent. The agent compares each with its digest in the signed order, and brings it to all nodes before the \
-            first one leaves service.
+            The bundle holds the files that the playbook uploads to the nodes, for example packages and images, or the \
+            new program of the agent. The agent compares each with its digest in the signed order, and uploads it to \
+            all nodes before the first drain.
 
               evenkeel bundle 42.order --file 42.bundle
 
@@ -37,7 +37,7 @@ struct BundleCommand: AsyncParsableCommand {
             let order = try source.order()
             if source.text.signatures.isEmpty {
                 throw CommandFailure(
-                    "\(file): nobody has signed it: type `evenkeel order sign \(ShellWords.quoted(file)) --key KEY` first"
+                    "\(file): is not signed: run `evenkeel order sign \(ShellWords.quoted(file)) --key KEY` first"
                 )
             }
             let files = order.carried

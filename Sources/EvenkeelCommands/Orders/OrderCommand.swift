@@ -17,8 +17,8 @@ struct OrderCommand: AsyncParsableCommand {
         commandName: "order",
         abstract: "Writes and signs orders for a closed site.",
         discussion: """
-            An order is one file: a plan with its playbook, for one cluster, with a serial number and an end. `evenkeel agent` \
-            at the site follows it if enough people have signed it.
+            An order is one file: a plan with its playbook, for one cluster, with a serial number and an expiry date. \
+            `evenkeel agent` at the site follows it if enough people have signed it.
 
               evenkeel order make plan.json --reports reports/customer-a --file 42.order
               evenkeel order sign 42.order --key ~/.ssh/id_ed25519
@@ -33,8 +33,8 @@ struct OrderSign: AsyncParsableCommand {
         commandName: "sign",
         abstract: "Adds your signature to an order.",
         discussion: """
-            Uses an SSH key, also one in an agent or on a hardware token (name its public half then). Several people can sign \
-            the same file.
+            Uses an SSH key, also one in an agent or on a hardware token (in that case, give the public key file). \
+            Several people can sign the same file.
 
               evenkeel order sign 42.order --key ~/.ssh/id_ed25519
             """
@@ -71,10 +71,13 @@ struct OrderVerify: AsyncParsableCommand {
     @Argument(help: "The order.", completion: .file())
     var file: String
 
-    @Option(help: "Who may sign, as ssh-keygen(1) has it under ALLOWED SIGNERS.", completion: .file())
+    @Option(
+        help: "The file that lists who may sign, in the ALLOWED SIGNERS format of ssh-keygen(1).",
+        completion: .file()
+    )
     var signers: String
 
-    @Option(help: ArgumentHelp("So many of them must have signed.", valueName: "count"))
+    @Option(help: ArgumentHelp("How many signatures are required.", valueName: "count"))
     var approvals = 1
 
     func run() async throws {
@@ -82,7 +85,7 @@ struct OrderVerify: AsyncParsableCommand {
             let order = try OrderFile(file)
             _ = try order.order()
             let names = try await OrderSignatures.signers(of: order.text, as: .order, allowed: signers)
-            let words = names.isEmpty ? "nobody who may" : names.joined(separator: ", ")
+            let words = names.isEmpty ? "no allowed signer" : names.joined(separator: ", ")
             Console.result("\(file): signed by \(words)")
             if names.count < approvals {
                 let doubt = OrderSignatures.doubt(about: names)

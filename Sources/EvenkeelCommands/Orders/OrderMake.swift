@@ -16,20 +16,21 @@ struct OrderMake: AsyncParsableCommand {
         commandName: "make",
         abstract: "Writes an order for a site.",
         discussion: """
-            The site's last report tells its cluster and the next serial number. Without one, give both yourself.
+            The cluster ID and the next serial number come from the site's last report. Without a report, give \
+            --cluster-id and --serial.
 
               evenkeel order make plan.json --reports reports/customer-a --file 42.order
               evenkeel order make --action pause \\
                 --reports reports/customer-a --file 43.order
 
-            The order names the SHA-256 digest of each file that the playbook brings to the nodes. `evenkeel bundle` puts the \
-            files beside it. `--action renew` replaces the program of the agent:
+            The order names the SHA-256 digest of each file that the playbook uploads to the nodes. `evenkeel bundle` \
+            packs the order with these files. `--action renew` replaces the program of the agent:
 
               evenkeel order make --action renew --program dist/evenkeel \\
                 --reports reports/customer-a --file 44.order
 
-            `--action maintain` lets the site do a maintenance in each of its windows, until you revoke that or --until \
-            comes. Its file has `maintenance`, as for `evenkeel maintain`:
+            `--action maintain` lets the site run maintenance in each of its windows, until you revoke the order or \
+            the --until date passes. Its file has `maintenance`, as for `evenkeel maintain`:
 
               evenkeel order make patches.yaml --action maintain \\
                 --reports reports/customer-a --file 45.order
@@ -51,23 +52,23 @@ struct OrderMake: AsyncParsableCommand {
     var site: String?
 
     @Option(
-        help: "Believe only reports that are signed with the key that this file lists for the site.",
+        help: "Accept only reports that are signed with the key that this file lists for the site.",
         completion: .file()
     )
     var signers: String?
 
-    @Option(help: "The cluster's identity, as a report of the site has it.")
+    @Option(help: "The cluster ID, as shown in a report of the site.")
     var clusterID: String?
 
     @Option(help: "A number above that of the site's last order.")
     var serial: Int?
 
-    @Option(help: "From when on the site may begin, for example 2026-12-24T22:00:00Z.")
+    @Option(help: "The earliest time at which the site may start, for example 2026-12-24T22:00:00Z.")
     var notBefore: String?
 
     @Option(
         name: .customLong("valid-for"),
-        help: ArgumentHelp("How long the site may take the order, for example 72h.", valueName: "time")
+        help: ArgumentHelp("How long the order is valid, for example 72h.", valueName: "time")
     )
     var valid = "168h"
 
@@ -80,15 +81,15 @@ struct OrderMake: AsyncParsableCommand {
     var until: String?
 
     @Option(
-        help: "The release of Evenkeel that the site is to use from now on, for this order first.",
+        help: "A new Evenkeel binary for the site. The site uses it for this order and all later ones.",
         completion: .file()
     )
     var program: String?
 
-    @Option(help: "With --program: the time in which it must report, for example 10m.")
+    @Option(help: "With --program: how soon the new binary must send a report, for example 10m.")
     var reportWithin: String?
 
-    @Option(help: "Why, for the people at the site.")
+    @Option(help: "The reason for the order, shown to the people at the site.")
     var note: String?
 
     @Option(name: [.customLong("file"), .customShort("o")], help: "The file to write.")
@@ -150,7 +151,7 @@ struct OrderMake: AsyncParsableCommand {
         guard action == .maintain else { throw CommandFailure("--until: needs --action maintain", code: .usage) }
         guard let end = Instant(lastOf: until) else {
             throw CommandFailure(
-                "--until \(until): is no date: write it as 2027-06-30 or 2027-06-30T18:00Z",
+                "--until \(until): is not a date: write it as 2027-06-30 or 2027-06-30T18:00Z",
                 code: .usage
             )
         }
@@ -187,12 +188,12 @@ struct OrderMake: AsyncParsableCommand {
 
     private func validity(at now: Instant) throws -> (start: Instant?, end: Instant) {
         guard let length = DurationText.parse(valid), length > .zero else {
-            throw CommandFailure("--valid-for \(valid): is no duration: write it as 72h, up to 8760h", code: .usage)
+            throw CommandFailure("--valid-for \(valid): is not a duration: write it as 72h, up to 8760h", code: .usage)
         }
         let start = try notBefore.map { text in
             guard let start = Instant(text: text) else {
                 throw CommandFailure(
-                    "--not-before \(text): is no time: write it as 2026-12-24T22:00:00Z",
+                    "--not-before \(text): is not a time: write it as 2026-12-24T22:00:00Z",
                     code: .usage
                 )
             }
@@ -237,7 +238,7 @@ struct OrderMake: AsyncParsableCommand {
         if program == nil { throw CommandFailure("--report-within: needs --program", code: .usage) }
         guard let length = DurationText.parse(reportWithin), length >= .seconds(1) else {
             throw CommandFailure(
-                "--report-within \(reportWithin): is no duration: write it as 10m, up to 8760h",
+                "--report-within \(reportWithin): is not a duration: write it as 10m, up to 8760h",
                 code: .usage
             )
         }

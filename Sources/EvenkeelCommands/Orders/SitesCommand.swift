@@ -7,19 +7,19 @@ import Terminal
 struct SitesCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "sites",
-        abstract: "Shows all sites by the reports that came in from their agents.",
+        abstract: "Shows the status of all sites, from the reports of their agents.",
         discussion: """
               evenkeel sites reports
               evenkeel sites reports --output html > sites.html
 
-            A site needs you if it is silent for two hours, if its run waits for a person, if its last window has failed, or \
-            if it has refused an order.
+            A site needs attention if it has not reported for two hours, if its run waits for a person, if its last \
+            window has failed, or if it has refused an order.
 
             Exit codes: 0 shown, 1 no reports, or with --signers a last report that its site has not signed.
             """
     )
 
-    @Argument(help: "The folder with a folder of reports for each site.")
+    @Argument(help: "The folder that has one subfolder of reports for each site.")
     var folder: String
 
     @Option(help: "text, json or html (one file, for a browser).")
@@ -29,7 +29,7 @@ struct SitesCommand: AsyncParsableCommand {
     var language: ReportLanguage = .en
 
     @Option(
-        help: "Believe only reports that are signed with the key that this file lists for their site.",
+        help: "Accept only reports that are signed with the key that this file lists for their site.",
         completion: .file()
     )
     var signers: String?

@@ -10,7 +10,7 @@ import Terminal
 struct NeedOptions: ParsableArguments {
     @Flag(
         help: """
-            Ask every node over SSH whether there is anything to do, by the playbook's `needed`, and skip the others.
+            Run the playbook's `needed` check on every node over SSH, and skip nodes that are up to date.
             """
     )
     var onlyNeeded = false
@@ -27,12 +27,12 @@ struct NeedOptions: ParsableArguments {
         guard onlyNeeded else { return NeededAnswers() }
         guard let playbook, let script = playbook.needed else {
             throw CommandFailure(
-                "--only-needed: the playbook has no `needed` to ask: write one, or leave this out",
+                "--only-needed: the playbook has no `needed` to ask: write one, or remove this option",
                 code: .usage
             )
         }
         guard campaign.returnsNodes else {
-            throw CommandFailure("--only-needed: a replacement is never asked for: leave this out", code: .usage)
+            throw CommandFailure("--only-needed: does not apply to a replacement: remove this option", code: .usage)
         }
         return try await playbook.askNeeded(
             of: campaign,

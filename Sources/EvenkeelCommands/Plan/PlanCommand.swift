@@ -8,7 +8,7 @@ import Terminal
 struct PlanCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "plan",
-        abstract: "Shows a safe order for maintenance, who will notice, and what blocks it.",
+        abstract: "Shows a safe order for maintenance, the affected workloads, and the obstacles.",
         discussion: """
             Nothing is changed. Save the plan to run it:
 
@@ -32,7 +32,7 @@ struct UpgradeOptions: ParsableArguments {
     @Option(
         name: .customLong("through"),
         help: ArgumentHelp(
-            "The patch of a minor on the way, for example 1.35.6; once for each such minor.",
+            "An intermediate version of the upgrade path, for example 1.35.6; give one for each minor version.",
             valueName: "version"
         )
     )
@@ -40,15 +40,15 @@ struct UpgradeOptions: ParsableArguments {
 
     @Flag(
         help: """
-            Let workers go over minors where the version skew policy of Kubernetes allows it, though the makers of kubeadm, \
-            k3s and others do not support it.
+            Let workers skip minor versions where the Kubernetes version skew policy allows it. kubeadm, k3s and \
+            others do not support this officially.
             """
     )
     var skipMinors = false
 
     @Flag(
         help: """
-            A trial: only the control plane gets the new version, and behaves as the old one. Afterwards `evenkeel run \
+            A trial: only the control plane gets the new version, and emulates the old one. Afterwards `evenkeel run \
             --finish-upgrade` upgrades the whole cluster, or `evenkeel run --rollback` brings the old version back.
             """
     )
@@ -66,7 +66,7 @@ struct PlanUpgrade: PlanningCommand {
                 --playbook kubeadm-upgrade --ssh --save plan.json
               evenkeel run plan.json
 
-            Over several minors, from 1.33:
+            Across several minor versions, from 1.33:
 
               evenkeel plan upgrade --to 1.36.2 --through 1.34.8 --through 1.35.6 \\
                 --playbook kubeadm-upgrade --ssh --save plan.json
@@ -96,7 +96,7 @@ struct PlanUpgrade: PlanningCommand {
     func run() async throws {
         try await Failures.reporting {
             guard let version = Version(upgrade.target) else {
-                throw CommandFailure("--to \(upgrade.target): is no version: write it as 1.36.2", code: .usage)
+                throw CommandFailure("--to \(upgrade.target): is not a version: write it as 1.36.2", code: .usage)
             }
             let stops = try UpgradeStops(upgrade.stops, before: version)
             if upgrade.trial { return try await planTrial(of: version) }
@@ -115,7 +115,7 @@ struct PlanUpgrade: PlanningCommand {
     private func planTrial(of version: Version) async throws {
         if selection.selector != nil || !selection.skip.isEmpty || !upgrade.stops.isEmpty {
             throw CommandFailure(
-                "--trial: takes the whole control plane, and one minor: leave out --selector, --skip and --through",
+                "--trial: takes the whole control plane, and one minor: remove --selector, --skip and --through",
                 code: .usage
             )
         }
@@ -132,12 +132,12 @@ struct PlanService: PlanningCommand {
         commandName: "maintenance",
         abstract: "Plans to take every node, or a selection, out of service once: for a patch, a reboot, a repair.",
         discussion: """
-            Nothing is changed. Without --selector every node has its turn.
+            Nothing is changed. Without --selector, the plan covers all nodes.
 
               evenkeel plan maintenance --playbook service-reboot --ssh \\
                 --selector pool=gpu --pool pool=gpu=1 --save plan.json
               evenkeel plan maintenance --skip worker-3 \\
-                --waive "bare-pod shop/debug until 2026-12-24: nobody needs it"
+                --waive "bare-pod shop/debug until 2026-12-24: not needed"
               kubectl get nodes,pods,pdb,deploy,rs,sts,ds,rc,jobs,svc -A -o json |
                 evenkeel plan maintenance --snapshot -
             """
@@ -176,10 +176,10 @@ struct PlanService: PlanningCommand {
 
 /// What takes the node's place, and what becomes of its object.
 struct ReplacementOptions: ParsableArguments {
-    @Option(name: .customLong("with"), help: "The node that takes its place, where it has joined already.")
+    @Option(name: .customLong("with"), help: "The replacement node, if it has already joined the cluster.")
     var replacement: String?
 
-    @Flag(help: "Have the run delete the Node object once the node is drained; by default it stays, cordoned.")
+    @Flag(help: "Delete the Node object once the node is drained; by default it stays, cordoned.")
     var deleteNode = false
 }
 
@@ -188,16 +188,16 @@ struct PlanReplace: PlanningCommand {
         commandName: "replace",
         abstract: "Plans to drain one node for good; a node that is not Ready may be replaced too.",
         discussion: """
-            Nothing is changed. The node does not come back, so nothing is planned to land on it. The run gives the one that \
-            takes its place the labels, taints and annotations that people had given it, before the first pod leaves; what \
-            tells of the machine itself stays with the machine.
+            Nothing is changed. The node does not come back, so the plan places no pods on it. Before the first \
+            eviction, the run copies its labels, taints and annotations to the replacement node. Facts about the \
+            machine itself, such as its host name, are not copied.
 
               evenkeel plan replace worker-7
               evenkeel plan replace worker-7 --with worker-21 --delete-node
             """
     )
 
-    @Argument(help: "The node that leaves.")
+    @Argument(help: "The node to replace.")
     var node: String
 
     @OptionGroup(title: "Replacement") var replacing: ReplacementOptions

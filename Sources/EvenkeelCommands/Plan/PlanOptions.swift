@@ -16,14 +16,14 @@ struct SelectionOptions: ParsableArguments {
     @Option(help: "Only nodes with these labels, as for kubectl.")
     var selector: String?
 
-    @Option(help: "A node to leave alone. May be given several times, on top of the settings' own.")
+    @Option(help: "A node to skip. May be given several times, in addition to those in the settings file.")
     var skip: [String] = []
 
     func labelSelector() throws -> LabelSelector {
         guard let selector else { return LabelSelector() }
         guard let parsed = LabelSelector(text: selector) else {
             throw CommandFailure(
-                "--selector \(selector): is no label selector: write it as pool=gpu,!spot",
+                "--selector \(selector): is not a label selector: write it as pool=gpu,!spot",
                 code: .usage
             )
         }
@@ -50,7 +50,7 @@ struct SelectionOptions: ParsableArguments {
 /// What every plan takes, besides the cluster and the policy.
 struct PlanOptions: ParsableArguments {
     @Option(
-        help: "The steps to run on each node: a playbook file, or a name of `evenkeel playbook list`.",
+        help: "The steps to run on each node: a playbook file, or a name from `evenkeel playbook list`.",
         completion: .file()
     )
     var playbook: String?
@@ -66,7 +66,7 @@ struct PlanOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "Say why this node leaves in its wave and not before, in place of the plan.",
+            "Instead of the plan, show why this node is not in an earlier wave.",
             valueName: "node"
         )
     )
@@ -75,7 +75,7 @@ struct PlanOptions: ParsableArguments {
     @Option(
         name: .customLong("state-dir"),
         help: ArgumentHelp(
-            "The folder that earlier runs are recorded in, for the time they took; by default that of the cluster.",
+            "The state folder with earlier runs, used to estimate durations; by default that of the cluster.",
             valueName: "folder"
         ),
         completion: .directory
@@ -133,7 +133,7 @@ extension PlanningCommand {
         let password = options.ssh || need.onlyNeeded ? try sudo.password(orFrom: settings.ssh.sudoPasswordFile) : nil
         let needed = try await need.answers(of: campaign, chosen, settings, site, sudoPassword: password, in: cluster)
         if !needed.idle.isEmpty {
-            Console.note("evenkeel: nothing is to be done on \(needed.idle.joined(separator: ", ")): left out")
+            Console.note("evenkeel: nothing is to be done on \(needed.idle.joined(separator: ", ")): skipped")
             campaign.skippedNodes = Set(campaign.skippedNodes + needed.idle).sorted()
         }
         let measured = await PlanHistory(state: options.state, cluster: name, playbook: chosen?.attached).measured()

@@ -11,7 +11,7 @@ struct PlanShow: AsyncParsableCommand {
         commandName: "show",
         abstract: "Shows a saved plan again, as `evenkeel plan` showed it when it was made.",
         discussion: """
-            The cluster is not asked: `evenkeel verify` checks whether the plan still holds.
+            It does not read the cluster: `evenkeel verify` checks whether the plan is still valid.
 
               evenkeel plan show plan.json
               evenkeel plan show plan.json --moves

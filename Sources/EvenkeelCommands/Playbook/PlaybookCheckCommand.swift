@@ -5,11 +5,11 @@ import Terminal
 struct PlaybookCheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "Checks playbooks: their form, their scripts' syntax and the files that they upload.",
+        abstract: "Checks playbooks: their structure, their scripts' syntax and the files that they upload.",
         discussion: """
-            Nothing is run. Every complaint names the file, the line and the fix. Files whose names have variables in them \
-            are looked at by `evenkeel stage` and `evenkeel run`, which know the values. Syntax of bash in a script \
-            for sh, and a variable that nothing sets, are warnings.
+            Nothing is run. Every error names the file, the line and the fix. Files with variables in their names are \
+            checked by `evenkeel stage` and `evenkeel run`, which know the values. Bash syntax in an sh script and \
+            undefined variables are warnings.
 
               evenkeel playbook check playbooks/*.yaml
               evenkeel playbook check kernel.yaml --output json

@@ -15,11 +15,13 @@ struct RehearseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "rehearse",
         abstract:
-            "Simulates a plan many times on a copy of the cluster: does it fit, who notices, what if a node fails?",
+            "Simulates a plan many times on a copy of the cluster: duration, downtime, and the effect of node failures.",
         discussion: """
-            Nothing is changed. In each simulated run, other things go wrong: nodes are slow or do not come back, steps fail, \
-            images take long, the API server is away, Evenkeel is killed. The same seed gives the same runs. The times come \
-            from earlier runs on this cluster, if there are any. The last lines of the result name each fault with its rate.
+            Nothing is changed. Each simulated run has different faults: nodes are slow or do not come back, steps \
+            fail, image pulls are slow, the API server is unreachable, Evenkeel is killed. The same seed gives the \
+            same runs. The times come from earlier runs on this cluster, if there are any. The last lines of the \
+            result name each fault with its rate. With lost-node, a node does not return from its maintenance. With \
+            dead-node, a node fails by itself.
 
               evenkeel rehearse plan.json
               evenkeel rehearse plan.json --window 4h --require 95%
@@ -31,22 +33,24 @@ struct RehearseCommand: AsyncParsableCommand {
             """
     )
 
-    @Argument(help: "What `evenkeel plan … --save FILE` wrote.", completion: .file())
+    @Argument(help: "A plan file from `evenkeel plan … --save FILE`.", completion: .file())
     var plan: String
 
     @Option(name: .customLong("runs"), help: "How many runs to simulate.")
     var nights = 200
 
-    @Option(help: "How long the maintenance may take, for example 4h; by default the settings' shortest window.")
+    @Option(
+        help: "How long the maintenance may take, for example 4h; by default the shortest window in the settings file."
+    )
     var window: String?
 
-    @Option(help: "Fail if fewer runs finish in time, for example 95%.")
+    @Option(help: "Fail if less than this share of the runs finishes in time, for example 95%.")
     var require: String?
 
-    @Option(name: .customLong("show-run"), help: "Show this one like a real run.")
+    @Option(name: .customLong("show-run"), help: "Show the log of the simulated run with this number.")
     var night: Int?
 
-    @Option(help: "Another number gives other runs.")
+    @Option(help: "Seed for the simulation: another number gives different runs.")
     var seed: UInt64 = 1
 
     @Option(
@@ -65,7 +69,7 @@ struct RehearseCommand: AsyncParsableCommand {
     @Option(
         name: .customLong("state-dir"),
         help: ArgumentHelp(
-            "The folder that earlier runs are recorded in, for the time they took.",
+            "The state folder with earlier runs, used to estimate durations.",
             valueName: "folder"
         ),
         completion: .directory
@@ -90,10 +94,12 @@ struct RehearseCommand: AsyncParsableCommand {
             let wanted = try share()
             let rates = try FaultRates(faults)
             if night != nil, output == .html {
-                throw CommandFailure("--output html shows all runs: leave out --show-run", code: .usage)
+                throw CommandFailure("--output html shows all runs: remove --show-run", code: .usage)
             }
             let plan = try PlanSource.read(self.plan).plan
-            if plan.waves.isEmpty { throw CommandFailure("\(self.plan): has no node in it: nothing is to be played") }
+            if plan.waves.isEmpty {
+                throw CommandFailure("\(self.plan): has no node in it: there is nothing to simulate")
+            }
             let settings = try site.settings()
             let length = try windowLength(settings)
             let patience = Patience.ofTerminal(SystemTime())
@@ -167,7 +173,7 @@ struct RehearseCommand: AsyncParsableCommand {
     private func share() throws -> Double? {
         guard let require else { return nil }
         guard case .percent(let percent)? = CountOrPercent(require), (0...100).contains(percent) else {
-            throw CommandFailure("--require \(require): is no share: write it as 95%", code: .usage)
+            throw CommandFailure("--require \(require): is not a share: write it as 95%", code: .usage)
         }
         return Double(percent) / 100
     }
@@ -175,7 +181,10 @@ struct RehearseCommand: AsyncParsableCommand {
     private func windowLength(_ settings: SiteSettings) throws -> Double? {
         guard let window else { return settings.windows.map(\.minutes).min().map { Double($0) * 60 } }
         guard let length = DurationText.parse(window), length > .zero else {
-            throw CommandFailure("--window \(window): is no duration: write it as 4h or 90m, up to 8760h", code: .usage)
+            throw CommandFailure(
+                "--window \(window): is not a duration: write it as 4h or 90m, up to 8760h",
+                code: .usage
+            )
         }
         return length / .seconds(1)
     }

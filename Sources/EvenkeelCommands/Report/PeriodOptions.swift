@@ -14,13 +14,13 @@ struct PeriodOptions: ParsableArguments {
     @Option(help: "The last days, hours or minutes up to now: 30d, 12h or 90m.")
     var last: String?
 
-    @Option(help: "From this day or moment on: 2026-10-01, 2026-10-01T09:30 or 2026-10-01T00:30:00Z.")
+    @Option(help: "The start of the period: 2026-10-01, 2026-10-01T09:30 or 2026-10-01T00:30:00Z.")
     var from: String?
 
-    @Option(help: "Up to, and without, this day or moment; by default now.")
+    @Option(help: "The end of the period (exclusive); by default now.")
     var to: String?
 
-    @Option(help: "The zone that days and months are meant in, for example Asia/Seoul; by default this machine's.")
+    @Option(help: "The time zone for days and months, for example Asia/Seoul; by default this machine's.")
     var timeZone: String?
 
     var isGiven: Bool { month != nil || last != nil || from != nil || to != nil }
@@ -37,7 +37,7 @@ struct PeriodOptions: ParsableArguments {
         guard let timeZone else { return TimeZone.current }
         guard let zone = NamedZone.zone(timeZone) else {
             throw CommandFailure(
-                "--time-zone \(timeZone): is no time zone, or means several: \(NamedZone.form)",
+                "--time-zone \(timeZone): is not a time zone, or means several: \(NamedZone.form)",
                 code: .usage
             )
         }
@@ -48,7 +48,7 @@ struct PeriodOptions: ParsableArguments {
     func period(_ zone: TimeZone, now: Instant) throws -> ReportPeriod? {
         if let month {
             guard let period = ReportPeriod(month: month, zone: zone) else {
-                throw CommandFailure("--month \(month): is no month: write it as 2026-10", code: .usage)
+                throw CommandFailure("--month \(month): is not a month: write it as 2026-10", code: .usage)
             }
             return period
         }
@@ -72,7 +72,7 @@ struct PeriodOptions: ParsableArguments {
         }
         guard let length = DurationText.parse(text), length > .zero else {
             throw CommandFailure(
-                "\(text): is no length of time: write it as 30d, 12h or 90m, up to 8760h",
+                "\(text): is not a length of time: write it as 30d, 12h or 90m, up to 8760h",
                 code: .usage
             )
         }
@@ -82,7 +82,7 @@ struct PeriodOptions: ParsableArguments {
     private static func moment(_ text: String, _ option: String, _ zone: TimeZone) throws -> Instant {
         guard let instant = ReportPeriod.moment(text, zone: zone) else {
             throw CommandFailure(
-                "\(option) \(text): is no day and no moment: write it as 2026-10-01 or 2026-10-01T00:30:00Z",
+                "\(option) \(text): is not a date or a time: write it as 2026-10-01 or 2026-10-01T00:30:00Z",
                 code: .usage
             )
         }

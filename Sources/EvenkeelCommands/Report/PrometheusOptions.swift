@@ -5,13 +5,13 @@ import Terminal
 
 /// A Prometheus that knows when a workload was up.
 struct PrometheusOptions: ParsableArguments {
-    @Option(help: "The URL of a Prometheus to ask how available workloads were; needs --query.")
+    @Option(help: "The URL of a Prometheus server to query for the availability of workloads; needs --query.")
     var prometheus: String?
 
     @Option(
         help: """
-            NAMESPACE/NAME=QUERY: the workload is up where every value of the query is 1 at least. May be given several \
-            times.
+            NAMESPACE/NAME=QUERY: the workload is up while every value of the query is at least 1. May be given \
+            several times.
             """
     )
     var query: [String] = []

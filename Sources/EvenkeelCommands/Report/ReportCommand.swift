@@ -14,7 +14,7 @@ struct ReportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "report",
         abstract:
-            "Says what was done and what users felt: availability, downtime, MTTR, error budgets, time out of service.",
+            "Reports what was done and how it affected users: availability, downtime, MTTR, error budgets, time out of service.",
         discussion: """
             Reads what runs and `evenkeel watch` have recorded on this machine, not the cluster. Without a period, it reports \
             on one run, by default the last one. Objectives come from the settings file.

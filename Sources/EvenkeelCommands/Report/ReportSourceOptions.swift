@@ -5,7 +5,7 @@ import Records
 struct ReportSourceOptions: ParsableArguments {
     @Option(
         help:
-            "The settings file, for its objectives; by default evenkeel.yaml in the working folder, if it is there.",
+            "The settings file, for its objectives; by default evenkeel.yaml in the working folder, if it exists.",
         completion: .file()
     )
     var config: String?
@@ -17,7 +17,7 @@ struct ReportSourceOptions: ParsableArguments {
     )
     var state: String?
 
-    @Option(help: "The cluster's name, where runs on several clusters are recorded.")
+    @Option(help: "The cluster's name, if runs on several clusters are recorded.")
     var clusterName: String?
 
     var place: RecordPlace { RecordPlace(state: state, clusterName: clusterName, config: config) }

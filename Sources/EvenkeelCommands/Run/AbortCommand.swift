@@ -6,9 +6,9 @@ struct AbortCommand: LaunchingCommand {
         commandName: "abort",
         abstract: "Stops the last run for good, uncordons its nodes where that is safe, and lists the others.",
         discussion: """
-            A node is uncordoned if no step has begun there, if its maintenance is done and it is Ready, or if every step \
-            that has begun has an `undo`, which then runs. Others stay cordoned, each with the reason. Pause a run first if \
-            it is still at work.
+            A node is uncordoned if no step has begun there, if its maintenance is done and it is Ready, or if every \
+            step that has begun has an `undo`, which then runs. Other nodes stay cordoned, and the output says why. If \
+            the run is still active, pause it first.
 
               evenkeel pause --wait
               evenkeel abort --config evenkeel.yaml
@@ -17,7 +17,7 @@ struct AbortCommand: LaunchingCommand {
             """
     )
 
-    @Flag(help: "Give up the run of a machine or pod that is gone, from its copy in the cluster.")
+    @Flag(help: "Abort a run whose machine or pod is gone, using the copy of the run in the cluster.")
     var fromCluster = false
 
     /// `evenkeel maintain` and the agent give up a waiting run whose entry has changed.

@@ -19,7 +19,7 @@ struct PauseCommand: AsyncParsableCommand {
               evenkeel pause
               evenkeel pause --wait
 
-            Exit codes: 0 the run was told (with --wait: it has halted), 1 no run is at work.
+            Exit codes: 0 the run got the request (with --wait: it has halted), 1 no run is active.
             """
     )
 
@@ -30,7 +30,7 @@ struct PauseCommand: AsyncParsableCommand {
     )
     var state: String?
 
-    @Option(help: "The cluster's name, where runs on several clusters are recorded.")
+    @Option(help: "The cluster's name, if runs on several clusters are recorded.")
     var clusterName: String?
 
     @Flag(help: "Return once the run has halted.")

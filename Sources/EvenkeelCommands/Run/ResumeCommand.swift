@@ -12,9 +12,10 @@ struct ResumeCommand: LaunchingCommand {
               evenkeel resume
               evenkeel resume --config evenkeel.yaml --input-file secrets.txt
 
-            If the machine that began the run is gone, another one can continue from the copy in the cluster, the ConfigMap \
-            kube-system/evenkeel-campaign. If the first machine comes back, it stops before it changes anything. People who \
-            may change that copy choose what runs on the nodes. So you see its playbook first, and confirm it.
+            If the machine that began the run is gone, another one can continue from the copy in the cluster, the \
+            ConfigMap kube-system/evenkeel-campaign. If the first machine comes back, it stops before it changes \
+            anything. Anyone who can edit that ConfigMap controls what runs on the nodes, so you must confirm its \
+            playbook first.
 
               evenkeel resume --from-cluster --state-dir ~/taken-over
 
@@ -27,7 +28,7 @@ struct ResumeCommand: LaunchingCommand {
 
     @Option(
         help: ArgumentHelp(
-            "With --from-cluster: continue only if the playbook has this digest, without a question. `evenkeel plan show --scripts` prints it.",
+            "With --from-cluster: continue only if the playbook has this digest, without a prompt. `evenkeel plan show --scripts` prints it.",
             valueName: "sha256"
         )
     )

@@ -18,11 +18,11 @@ struct RuleOptions: ParsableArguments {
 
     @Option(
         help:
-            "End after the wave of this number, with all nodes in service; `evenkeel resume` continues with the next wave."
+            "Stop after this wave, with all nodes in service; `evenkeel resume` continues with the next wave."
     )
     var untilWave: Int?
 
-    @Flag(help: "Exit with 6 where the run has finished, but the plan or the run left nodes out; they are named.")
+    @Flag(help: "Exit with 6 if the run has finished but the plan or the run skipped nodes, and list them.")
     var requireAll = false
 
     /// `evenkeel maintain` and the agent name the entry that the run is for.

@@ -13,30 +13,30 @@ struct RunCommand: LaunchingCommand {
         abstract: "Runs a plan: cordon, drain, playbook over SSH, checks, uncordon, wave by wave.",
         discussion: """
             Before each wave, the plan is checked against the cluster as it is then. Ctrl-C stops safely: nodes in \
-            maintenance are finished, and the others are uncordoned. A second Ctrl-C stops each node after its present step. \
-            `evenkeel resume`, or the same plan again, continues where a run stopped. Another plan is refused until the run \
-            has ended.
+            maintenance are finished, and the others are uncordoned. A second Ctrl-C stops each node after its current \
+            step. `evenkeel resume`, or the same plan again, continues where a run stopped. Another plan is refused \
+            until the run has ended.
 
               evenkeel run plan.json --config evenkeel.yaml
               evenkeel run plan.json --input-file secrets.txt --output json > report.json
 
-            If the plan replaces a node whose machine is off, its pods cannot end there. Kubernetes removes them once you \
-            prove that it is off:
+            If the plan replaces a node whose machine is off, its pods cannot terminate there. Kubernetes removes them \
+            once you prove that it is off:
 
               evenkeel run plan.json --powered-off worker-7
             """
     )
 
-    @Argument(help: "What `evenkeel plan … --save FILE` wrote.", completion: .file())
+    @Argument(help: "A plan file from `evenkeel plan … --save FILE`.", completion: .file())
     var plan: String?
 
     @Flag(
         help:
-            "Plan and run the rest of an upgrade that a trial began (`plan upgrade --trial`). There is no way back then."
+            "Plan and run the rest of an upgrade that a trial began (`plan upgrade --trial`). After that, no rollback is possible."
     )
     var finishUpgrade = false
 
-    @Flag(help: "Bring the control plane back to the version that it had before the trial.")
+    @Flag(help: "Roll the control plane back to the version that it had before the trial.")
     var rollback = false
 
     @OptionGroup(title: "Follow the run") var serving: ServingOptions
@@ -81,7 +81,7 @@ struct RunCommand: LaunchingCommand {
         if empty.obstacles.isEmpty { return Console.note("evenkeel: \(plan) has no node in it: nothing is to be done") }
         let nodes = Set(empty.obstacles.compactMap(\.node)).count
         throw CommandFailure(
-            "\(plan): nothing could be planned, as obstacles stand in the way of \(nodes.counted("node")): mend what "
+            "\(plan): nothing could be planned, as obstacles block \(nodes.counted("node")): fix what "
                 + "`evenkeel plan` names, and plan again",
             code: .nothingPlanned
         )
@@ -91,7 +91,7 @@ struct RunCommand: LaunchingCommand {
     private func refuseHalf(_ trial: Plan) throws {
         guard let missing = trial.missingServer else { return }
         throw CommandFailure(
-            "the plan leaves out \(missing), and a trial needs the whole control plane: remove the obstacles that "
+            "the plan skips \(missing), and a trial needs the whole control plane: remove the obstacles that "
                 + "`evenkeel plan` names, and plan again",
             code: .nothingPlanned
         )

@@ -11,8 +11,8 @@ struct RunInputOptions: ParsableArguments {
 
     @Option(
         help: """
-            A file of your own (mode 600) with lines of NAME=VALUE, for secrets too. Secrets that it does not give are \
-            asked for on a terminal, without showing them.
+            A file that you own (mode 600) with NAME=VALUE lines, also for secrets. Evenkeel prompts for missing \
+            secrets on the terminal, without echo.
             """
     )
     var inputFile: String?

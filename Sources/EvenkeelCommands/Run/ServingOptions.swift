@@ -5,14 +5,15 @@ struct ServingOptions: ParsableArguments {
     @Option(
         name: .customLong("metrics-listen"),
         help: """
-            PORT of this machine, or HOST:PORT, to serve the run and the last 30 days as OpenMetrics on, at /metrics; \
-            anybody who reaches it may read.
+            Serve OpenMetrics for the run and the last 30 days at /metrics, on a local PORT or on HOST:PORT. There is \
+            no authentication.
             """
     )
     var metrics: String?
 
     @Flag(
-        help: "Continue in the background once the run has begun: the terminal may go. See it with `evenkeel status`."
+        help:
+            "Continue in the background once the run has started, so that you can close the terminal. Follow it with `evenkeel status`."
     )
     var detach = false
 

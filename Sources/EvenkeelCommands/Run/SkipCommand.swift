@@ -7,13 +7,13 @@ struct SkipCommand: AsyncParsableCommand {
         commandName: "skip",
         abstract: "Ends the work on one node, and lets the run continue with the others.",
         discussion: """
-            For a step that hangs, or a node that must stay as it is. A step at work on the machine is stopped, and its \
-            `undo` runs. If no step has begun, the node is uncordoned. Otherwise it stays cordoned, and `evenkeel resume` \
+            Use it for a step that hangs, or a node that must stay as it is. A running step is stopped, and its `undo` \
+            runs. If no step has begun, the node is uncordoned. Otherwise it stays cordoned, and `evenkeel resume` \
             tries it again later.
 
               evenkeel skip worker-5
 
-            Exit codes: 0 the run continues without the node, 1 no run is at work, or the node is done.
+            Exit codes: 0 the run continues without the node, 1 no run is active, or the node is done.
             """
     )
 

@@ -9,7 +9,7 @@ import Terminal
 struct SnapshotCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "snapshot",
-        abstract: "Saves what a plan needs to know of the cluster in one small file.",
+        abstract: "Saves the cluster state that planning needs in one small file.",
         discussion: """
             Nothing is changed. `evenkeel plan --snapshot FILE` reads the file anywhere, without the cluster. It never holds \
             Secrets, ConfigMaps, environment values or commands. Of images it holds only the names of those that are never \

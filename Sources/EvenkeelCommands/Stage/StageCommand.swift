@@ -23,7 +23,7 @@ struct StageCommand: AsyncParsableCommand {
             """
     )
 
-    @Argument(help: "What `evenkeel plan … --save FILE` wrote.", completion: .file())
+    @Argument(help: "A plan file from `evenkeel plan … --save FILE`.", completion: .file())
     var plan: String
 
     @OptionGroup(title: "Cluster") var site: SiteOptions
@@ -35,7 +35,7 @@ struct StageCommand: AsyncParsableCommand {
     @Option(help: "How many nodes at once.")
     var parallel = 16
 
-    @Option(help: "The most to send in a second, over all nodes, in bytes: 800k or 50M; by default as fast as it goes.")
+    @Option(help: "The upload limit in bytes per second, for all nodes together: 800k or 50M; by default unlimited.")
     var rate: String?
 
     @Option(help: "text or json.")
@@ -50,7 +50,10 @@ struct StageCommand: AsyncParsableCommand {
             }
             let limit = try rate.map { text in
                 guard let bytes = ByteCount.parse(text), bytes > 0 else {
-                    throw CommandFailure("--rate \(text): is no number of bytes: write it as 800k or 50M", code: .usage)
+                    throw CommandFailure(
+                        "--rate \(text): is not a number of bytes: write it as 800k or 50M",
+                        code: .usage
+                    )
                 }
                 return bytes
             }
@@ -85,7 +88,7 @@ struct StageCommand: AsyncParsableCommand {
         for line in lines { if let error = line.error { Console.note("\(line.node): \(error)") } }
         let failed = lines.filter { $0.error != nil }.count
         if failed > 0 {
-            throw CommandFailure("\(failed) of \(lines.count) nodes lack a file: mend that, and stage again")
+            throw CommandFailure("\(failed) of \(lines.count) nodes lack a file: fix that, and stage again")
         }
     }
 }

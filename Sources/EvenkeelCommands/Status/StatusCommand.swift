@@ -10,16 +10,16 @@ import Terminal
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Shows how a run stands and what it needs from you, also while it is at work elsewhere.",
+        abstract: "Shows the progress of a run and what it needs from you, also from another terminal.",
         discussion: """
-            Reads the run's record on this machine; neither the run nor the cluster is asked.
+            Reads only the state folder on this machine. It does not contact the run or the cluster.
 
               evenkeel status
               evenkeel status --watch            until the run ends or stops
               evenkeel status --wait && evenkeel report
 
-            Exit codes: 0 the run is at work or over, 4 it has stopped and can be resumed, 1 failed; with --wait or --watch also 1 \
-            if the run was aborted.
+            Exit codes: 0 the run is active or has ended, 4 it has stopped and can be resumed, 1 failed; with --wait \
+            or --watch also 1 if the run was aborted.
             """
     )
 
@@ -28,7 +28,7 @@ struct StatusCommand: AsyncParsableCommand {
     @Option(name: .customLong("run"), help: "The run; by default the last one.")
     var runID: String?
 
-    @Flag(help: "Show it again and again until the run ends or stops.")
+    @Flag(help: "Refresh the status until the run ends or stops.")
     var watch = false
 
     @Flag(help: "Wait until the run ends or stops, then show it.")

@@ -4,7 +4,7 @@ import Terminal
 struct CompletionCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "completion",
-        abstract: "Prints what lets a shell complete the words of a command line.",
+        abstract: "Prints the completion script for a shell.",
         discussion: """
               evenkeel completion zsh > ~/.zfunc/_evenkeel
               source <(evenkeel completion bash)
@@ -16,7 +16,7 @@ struct CompletionCommand: ParsableCommand {
 
     func run() throws {
         guard let shell = CompletionShell(rawValue: shell) else {
-            throw ValidationError("\(shell): is no shell that this is known for: name bash, zsh or fish")
+            throw ValidationError("\(shell): is not a supported shell: name bash, zsh or fish")
         }
         Console.output(Evenkeel.completionScript(for: shell) + "\n")
     }

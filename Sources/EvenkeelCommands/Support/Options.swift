@@ -12,7 +12,7 @@ extension OutputFormat: ExpressibleByArgument {}
 /// One group, not several in each other: a debug build checks a group again for each one around it.
 struct SiteOptions: ParsableArguments {
     @Option(
-        help: "The settings file; by default evenkeel.yaml in the working folder, if it is there.",
+        help: "The settings file; by default evenkeel.yaml in the working folder, if it exists.",
         completion: .file()
     )
     var config: String?
@@ -62,7 +62,7 @@ struct SiteOptions: ParsableArguments {
             throw ValidationError("--port \(port): is out of range: 1 to 65535")
         }
         if swarmVia != nil, kubeconfig != nil {
-            throw ValidationError("--swarm-via and --kubeconfig name two clusters: leave one of them out")
+            throw ValidationError("--swarm-via and --kubeconfig name two clusters: remove one of them")
         }
     }
 

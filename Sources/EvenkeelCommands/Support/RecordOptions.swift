@@ -10,7 +10,7 @@ struct RecordOptions: ParsableArguments {
     )
     var state: String?
 
-    @Option(help: "The cluster's name, where runs on several clusters are recorded.")
+    @Option(help: "The cluster's name, if runs on several clusters are recorded.")
     var clusterName: String?
 
     var place: RecordPlace { RecordPlace(state: state, clusterName: clusterName) }

@@ -18,7 +18,7 @@ struct SnapshotOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The API server's version, for a snapshot of a managed control plane that does not tell it.",
+            "The API server's version, if the snapshot does not contain it, as with a managed control plane.",
             valueName: "version"
         )
     )
@@ -50,8 +50,10 @@ struct SnapshotOptions: ParsableArguments {
         func refuse(_ why: String) -> CommandFailure {
             CommandFailure("--server-version \(serverVersion): \(why)", code: .usage)
         }
-        if cluster.isEmpty { throw refuse("the API says its version itself: leave it out, or add --snapshot") }
-        guard let version = Version(serverVersion) else { throw refuse("is no version: write it as 1.31.3") }
+        if cluster.isEmpty {
+            throw refuse("the API server reports its own version: remove this option, or add --snapshot")
+        }
+        guard let version = Version(serverVersion) else { throw refuse("is not a version: write it as 1.31.3") }
         return version
     }
 }

@@ -6,7 +6,7 @@ struct VerbosityOptions: ParsableArguments {
     @Flag(help: "Show no progress; results, warnings and failures only.")
     var quiet = false
 
-    @Flag(help: "Show more: every pod that is gone, and what each step wrote.")
+    @Flag(help: "Also show every evicted pod, and the output of each step.")
     var verbose = false
 
     var level: Verbosity { quiet ? .quiet : verbose ? .verbose : .normal }

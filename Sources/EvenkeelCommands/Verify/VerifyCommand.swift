@@ -11,34 +11,39 @@ import Terminal
 struct VerifyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "verify",
-        abstract: "Checks every claim of a plan against a cluster, from whatever source the plan is.",
+        abstract: "Checks that a plan is safe for a cluster, also if the plan was edited or made elsewhere.",
         discussion: """
-            Nothing is changed. Each wave is simulated after the ones before it, and each rule is checked by code of its own. \
-            The output names the first violation.
+            Nothing is changed. Each wave is simulated after the ones before it, and each rule is checked \
+            independently of the planner. The output names the first violation.
 
               evenkeel verify plan.json
               evenkeel verify plan.json --snapshot snapshot.json --verbose
               evenkeel verify plan.json --snapshot snapshot.json --output json
 
-            A plan from an anonymous snapshot needs the true names first:
+            A plan from an anonymous snapshot needs the real names first:
 
               evenkeel verify plan.json --names names.tsv --save site-plan.json
             """
     )
 
-    @Argument(help: "What `evenkeel plan … --save FILE` wrote, edited or not.", completion: .file())
+    @Argument(help: "A plan file from `evenkeel plan … --save FILE`, edited or not.", completion: .file())
     var plan: String
 
-    @Flag(help: "List every claim that does not hold, not only the first.")
+    @Flag(help: "List every violation, not only the first.")
     var verbose = false
 
-    @Option(help: "text or json: one line, or every claim that does not hold.")
+    @Option(help: "text or json: one line, or every violation.")
     var output: OutputFormat = .text
 
-    @Option(help: ArgumentHelp("Put the names of this list in, from `evenkeel snapshot --names`.", valueName: "file"))
+    @Option(
+        help: ArgumentHelp(
+            "Restore the real names from this file, written by `evenkeel snapshot --names`.",
+            valueName: "file"
+        )
+    )
     var names: String?
 
-    @Option(help: ArgumentHelp("Save the plan with its true names in this file.", valueName: "file"))
+    @Option(help: ArgumentHelp("Save the plan with the real names to this file.", valueName: "file"))
     var save: String?
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions

@@ -15,12 +15,12 @@ struct WatchCommand: AsyncParsableCommand {
         commandName: "watch",
         abstract: "Records the health of workloads, PodDisruptionBudgets and nodes between runs, until it is stopped.",
         discussion: """
-            It writes to observations.sqlite, beside the record of runs, for `evenkeel report`, and changes nothing in the \
-            cluster. Time in which it cannot look, because the API is away or the process was killed, is recorded as a gap \
-            and counts neither as up nor as down. Run it as a service; Ctrl-C or SIGTERM ends it.
+            It writes to observations.sqlite, beside the record of runs, for `evenkeel report`, and changes nothing in \
+            the cluster. Time without data, because the API server is unreachable or the process was killed, is \
+            recorded as a gap and counts neither as up nor as down. Run it as a service; Ctrl-C or SIGTERM ends it.
 
-            The probes of the settings file (`probes:`) look at workloads as their users do, each at its own interval, and \
-            their answer times are kept.
+            The probes of the settings file (`probes:`) check workloads as their users would, each at its own \
+            interval. Their response times are recorded.
 
               evenkeel watch --config evenkeel.yaml
               evenkeel watch --metrics-listen 127.0.0.1:9464
@@ -48,11 +48,11 @@ struct WatchCommand: AsyncParsableCommand {
     @Option(
         name: .customLong("metrics-listen"),
         help:
-            "PORT of this machine, or HOST:PORT, to serve the last 30 days as OpenMetrics on, at /metrics; anybody who reaches it may read."
+            "Serve OpenMetrics for the last 30 days at /metrics, on a local PORT or on HOST:PORT. There is no authentication."
     )
     var metrics: String?
 
-    @Flag(help: "Say nothing but why it failed.")
+    @Flag(help: "Print only errors.")
     var quiet = false
 
     func run() async throws {
@@ -133,8 +133,8 @@ struct WatchCommand: AsyncParsableCommand {
         switch news {
         case .looking(let workloads, let nodes):
             "watching \(workloads.counted("workload")) and \(nodes.counted("node")), into \(path)"
-        case .blind(let reason): "cannot look, and tries again: \(reason)"
-        case .leapt(let time): "the clock leapt by \(DurationLabel.text(time)): that time is a gap"
+        case .blind(let reason): "cannot watch the cluster, and retries: \(reason)"
+        case .leapt(let time): "the clock jumped by \(DurationLabel.text(time)): that time is a gap"
         case .clockSet(let shift):
             "this machine's clock was set \(shift < .zero ? "back" : "forward") by "
                 + "\(DurationLabel.text(shift < .zero ? .zero - shift : shift)): from now on the new time is recorded"

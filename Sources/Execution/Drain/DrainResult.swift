@@ -37,6 +37,6 @@ package struct DrainResult: Encodable, Sendable {
             podsDeleted.isEmpty ? "" : ", \(podsDeleted.count) of them deleted past their \(terms.limit)s by waivers"
         let pods = "\(podsGone.count.counted(terms.pod)) \(terms.evicted)"
         return "\(node) is drained and stays \(terms.closed): \(pods)\(deleted). "
-            + "Give it back with: \(command)"
+            + "Uncordon it with: \(command)"
     }
 }

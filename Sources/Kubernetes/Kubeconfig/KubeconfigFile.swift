@@ -89,7 +89,7 @@ struct KubeconfigFile: Decodable {
             }
             if provider != nil { return "an auth-provider" }
             if username != nil { return "a user name with a password" }
-            return impersonated == nil ? nil : "acting as somebody else (as)"
+            return impersonated == nil ? nil : "impersonation (as)"
         }
 
         enum CodingKeys: String, CodingKey {

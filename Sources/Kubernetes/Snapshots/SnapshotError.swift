@@ -63,7 +63,8 @@ extension SnapshotError.Format {
         switch self {
         case .zstandard:
             "is compressed with zstd: unpack it first, or pipe it in: `zstd -dc FILE | evenkeel … --snapshot -`"
-        case .zip: "is a zip archive with a password, or packed in an unusual way: unpack it, and name the folder"
+        case .zip:
+            "is a zip archive with a password, or packed in an unsupported format: unpack it, and name the folder"
         case .table: "is a table for people: write it as JSON, with `-o json`"
         case .description: "is what `kubectl describe` prints for people: use `kubectl get … -o json`"
         case .page: "is a web page, perhaps a login: check where the file came from"

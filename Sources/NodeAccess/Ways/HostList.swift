@@ -29,7 +29,7 @@ package enum HostList {
             let hasPort = name.count { $0 == ":" } == 1
             if hasPort || name.contains(where: { $0.isWhitespace || $0 == "@" || $0 == "/" || $0 == "\0" }) {
                 throw Objection(
-                    "\(path):\(index + 1): `\(name)` is no host name or address: give one a line; "
+                    "\(path):\(index + 1): `\(name)` is not a host name or address: give one a line; "
                         + "user and port are options, or stand in the ssh configuration"
                 )
             }

@@ -34,7 +34,7 @@ package struct ProgramMaintenance: MaintenanceTool {
     package func clearPauseRequest() throws { try files.clearPauseRequest() }
 
     package func noteLook(at now: Instant) {
-        do { try files.noteLook(at: now) } catch { log("the time of this look cannot be written: \(error)") }
+        do { try files.noteLook(at: now) } catch { log("the time of this check cannot be written: \(error)") }
     }
 
     // MARK: The record

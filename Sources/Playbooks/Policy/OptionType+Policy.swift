@@ -67,7 +67,7 @@ extension OptionType<[PolicySettings.Pool]> {
             throw BadValue("write it as SELECTOR=N or SELECTOR=N%, for example pool=gpu=1")
         }
         guard let selector = LabelSelector(text: String(text[..<sign])) else {
-            throw BadValue("\(text[..<sign]) is no label selector: write it as pool=gpu=1 or !spot=20%")
+            throw BadValue("\(text[..<sign]) is not a label selector: write it as pool=gpu=1 or !spot=20%")
         }
         let limit = try CountOrPercent(nodeLimit: String(text[text.index(after: sign)...]))
         return PolicySettings.Pool(selector: selector, maxOut: limit)
@@ -92,7 +92,7 @@ extension OptionType<PolicySettings.Canary?> {
             }
             guard parts.count == 2 else { return PolicySettings.Canary(nodes: nodes) }
             guard let soak = DurationText.parse(parts[1]) else {
-                throw BadValue("\(parts[1]) is no duration: write the soak time as 90s, 5m or 1h30m, up to 8760h")
+                throw BadValue("\(parts[1]) is not a duration: write the soak time as 90s, 5m or 1h30m, up to 8760h")
             }
             return PolicySettings.Canary(nodes: nodes, soak: soak)
         }

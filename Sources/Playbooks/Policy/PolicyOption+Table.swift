@@ -7,7 +7,7 @@ extension PolicyOption {
             "maxOut",
             \.maxOut,
             .nodeLimit,
-            Flag("max-out", of: [.plan], "How many nodes may be out at once, for example 3 or 10%.")
+            Flag("max-out", of: [.plan], "How many nodes may be unavailable at once, for example 3 or 10%.")
         ),
         PolicyOption(
             "perZone",
@@ -17,7 +17,7 @@ extension PolicyOption {
             Flag(
                 "per-zone",
                 of: [.plan],
-                "How many nodes of one zone may be out at once, for example 2 or 25% of that zone's."
+                "How many nodes of one zone may be unavailable at once, for example 2 or 25% of the zone."
             )
         ),
         PolicyOption(
@@ -28,8 +28,8 @@ extension PolicyOption {
                 "pool",
                 of: [.plan],
                 value: "selector=limit",
-                "How many nodes with these labels may be out at once, for example pool=gpu=1 or '!spot=20%'. "
-                    + "May be given several times, on top of the settings' own."
+                "How many nodes with these labels may be unavailable at once, for example pool=gpu=1 or '!spot=20%'. "
+                    + "May be given several times, in addition to those in the settings file."
             )
         ),
         PolicyOption(
@@ -95,7 +95,7 @@ extension PolicyOption {
             "maxFailures",
             \.maxFailures,
             .count,
-            Flag("max-failures", of: [.run], "How many nodes must have failed before nothing new starts.")
+            Flag("max-failures", of: [.run], "Start no more nodes after this many have failed.")
         ),
         PolicyOption(
             "onFailure",
@@ -104,7 +104,7 @@ extension PolicyOption {
             Flag(
                 "on-failure",
                 of: [.run],
-                "hold: a failed node stays cordoned for you to look at; undo: its steps are taken back first."
+                "hold: a failed node stays cordoned for you to inspect; undo: its steps are rolled back first."
             )
         ),
         PolicyOption(
@@ -124,7 +124,7 @@ extension PolicyOption {
             Flag(
                 "pace",
                 of: [.run],
-                "eager: a node starts as soon as its own proof holds beside those that are out and the limits allow; "
+                "eager: a node starts as soon as it is proven safe and within the limits; "
                     + "wave: a wave starts once the one before is done."
             )
         ),
@@ -147,8 +147,8 @@ extension PolicyOption {
             Flag(
                 "on-window-close",
                 of: [.run],
-                "What becomes of nodes that are out when a window closes: finish them, or pause them after their "
-                    + "present step until the next one."
+                "What to do with nodes in maintenance when a window closes: finish them, or pause them after their "
+                    + "current step until the next window."
             )
         ),
     ]

@@ -39,7 +39,10 @@ extension GateSettingsReader {
     static func kind(_ keys: YAMLMapping, _ objectives: [String]?) -> GateSettings.Kind? {
         let given = kinds.filter { keys[$0] != nil }
         guard given.count == 1, let kind = given.first, let value = keys[kind] else {
-            return keys.place.complain("a gate looks at one thing", fix: "one of \(kinds.joined(separator: ", "))")
+            return keys.place.complain(
+                "a gate checks exactly one thing",
+                fix: "one of \(kinds.joined(separator: ", "))"
+            )
         }
         for (key, owners) in owners.sorted(by: { $0.key < $1.key }) where !owners.contains(kind) {
             if let extra = keys[key] { return extra.complain("belongs to \(Suggestion.list(owners, last: "or"))") }
@@ -78,7 +81,7 @@ extension GateSettingsReader {
         let limit = keys["below"].map(number) ?? GateSettings.fastestBurn
         let time = keys["over"].map { $0.written?.hasSuffix("d") == true ? $0.days() : $0.duration() } ?? .seconds(3600)
         guard let limit, let time else { return nil }
-        guard limit > 0 else { return keys["below"]?.complain("\(limit) would never let anything go on") }
+        guard limit > 0 else { return keys["below"]?.complain("\(limit) would keep the gate closed forever") }
         return .objective(name: name, below: limit, over: time)
     }
 }

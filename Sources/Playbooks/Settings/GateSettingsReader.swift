@@ -28,7 +28,7 @@ enum GateSettingsReader {
     static func url(_ value: LocatedYAML) -> String? {
         guard let text = value.line("the URL") else { return nil }
         guard text.hasPrefix("http://") || text.hasPrefix("https://") else {
-            return value.complain("`\(text)` is no URL", fix: "begin it with http:// or https://")
+            return value.complain("`\(text)` is not a URL", fix: "begin it with http:// or https://")
         }
         return text
     }
@@ -37,7 +37,7 @@ enum GateSettingsReader {
         guard let text = value.line("the address") else { return nil }
         let colon = text.lastIndex(of: ":")
         guard let colon, let port = Int(text[text.index(after: colon)...]), (1...65535).contains(port) else {
-            return value.complain("`\(text)` is no address", fix: "write it as host:port")
+            return value.complain("`\(text)` is not an address", fix: "write it as host:port")
         }
         return .tcp(host: String(text[..<colon]), port: port)
     }

@@ -28,7 +28,7 @@ enum KubernetesSettingsReader {
         guard path.hasPrefix("/") else {
             return place.complain(
                 "with `via` the kubeconfig is a file on that node, and `\(path)` is no whole path",
-                fix: "write it from `/` on, or leave it out for the usual ones"
+                fix: "write it from `/` on, or remove it to use the defaults"
             )
         }
         return path
@@ -37,7 +37,7 @@ enum KubernetesSettingsReader {
     private static func endpoint(_ place: LocatedYAML) -> String? {
         guard let text = place.line("the URL") else { return nil }
         guard let url = URL(string: text), ["http", "https"].contains(url.scheme), url.host()?.isEmpty == false else {
-            return place.complain("`\(text)` is no URL of an API server", fix: "write it as `https://10.0.0.1:6443`")
+            return place.complain("`\(text)` is not a URL of an API server", fix: "write it as `https://10.0.0.1:6443`")
         }
         return text
     }

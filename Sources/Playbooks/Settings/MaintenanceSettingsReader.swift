@@ -7,7 +7,7 @@ enum MaintenanceSettingsReader {
         return (place.items(of: "entries with `playbook`") ?? []).compactMap { place in
             guard let entry = entry(place) else { return nil }
             if entry.name.contains("/") {
-                return place.complain("`\(entry.name)` has a slash in its name", fix: "leave it out")
+                return place.complain("`\(entry.name)` has a slash in its name", fix: "remove the slash")
             }
             guard names.insert(entry.name).inserted else {
                 return place.complain(
@@ -42,7 +42,7 @@ enum MaintenanceSettingsReader {
     private static func day(_ place: LocatedYAML) -> String? {
         guard let text = place.line("a day") else { return nil }
         guard text.wholeMatch(of: /\d{4}-\d{2}-\d{2}/) != nil, Instant(text: "\(text)T00:00:00Z") != nil else {
-            return place.complain("is no day", fix: "write it as 2027-01-02")
+            return place.complain("is not a day", fix: "write it as 2027-01-02")
         }
         return text
     }

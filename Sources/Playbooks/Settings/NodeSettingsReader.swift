@@ -35,7 +35,7 @@ enum NodeSettingsReader {
         guard let host = place.line("the host") else { return nil }
         guard !host.contains(where: { $0.isWhitespace || $0 == "@" || $0 == "/" }) else {
             return place.complain(
-                "`\(host)` is no host name or address",
+                "`\(host)` is not a host name or address",
                 fix: "give user and port in keys of their own"
             )
         }
@@ -47,7 +47,7 @@ extension LocatedYAML {
     func selector() -> LabelSelector? {
         guard let text = line("the selector") else { return nil }
         guard let selector = LabelSelector(text: text) else {
-            return complain("`\(text)` is no label selector", fix: "write it as `pool=gpu` or `zone in (a, b)`")
+            return complain("`\(text)` is not a label selector", fix: "write it as `pool=gpu` or `zone in (a, b)`")
         }
         return selector
     }

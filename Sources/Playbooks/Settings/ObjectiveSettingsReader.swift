@@ -36,7 +36,7 @@ enum ObjectiveSettingsReader {
     private static func selector(_ place: LocatedYAML) -> (value: LabelSelector, text: String)? {
         guard let text = place.line("the selector") else { return nil }
         guard let value = LabelSelector(text: text) else {
-            return place.complain("`\(text)` is no label selector", fix: "write it as `tier=gold,!test`")
+            return place.complain("`\(text)` is not a label selector", fix: "write it as `tier=gold,!test`")
         }
         return (value, text)
     }
@@ -44,7 +44,10 @@ enum ObjectiveSettingsReader {
     private static func availability(_ place: LocatedYAML) -> Double? {
         guard let text = place.line("the availability") else { return nil }
         guard text.hasSuffix("%"), let percent = Double(text.dropLast()), percent > 0, percent < 100 else {
-            return place.complain("`\(text)` is no availability", fix: "write it as `99.95%`, above 0 and below 100")
+            return place.complain(
+                "`\(text)` is not an availability",
+                fix: "write it as `99.95%`, above 0 and below 100"
+            )
         }
         return percent / 100
     }

@@ -36,7 +36,10 @@ enum ProbeSettingsReader {
     private static func target(_ keys: YAMLMapping) -> (value: ProbeSettings.Target, name: String)? {
         let given = kinds.filter { keys[$0] != nil }
         guard given.count == 1, let kind = given.first, let value = keys[kind] else {
-            return keys.place.complain("a probe looks at one thing", fix: "one of \(kinds.joined(separator: ", "))")
+            return keys.place.complain(
+                "a probe checks exactly one thing",
+                fix: "one of \(kinds.joined(separator: ", "))"
+            )
         }
         for (key, owner) in [("status", "http"), ("body", "http"), ("server", "prometheus"), ("atLeast", "prometheus")]
         where keys[key] != nil && owner != kind {
@@ -71,7 +74,7 @@ enum ProbeSettingsReader {
         let ends = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
         guard (1...2).contains(ends.count), let low = ends[0], let high = ends[ends.count - 1],
             low <= high, (100...599).contains(low), (100...599).contains(high)
-        else { return place.complain("`\(text)` is no status", fix: "write it as `200` or `200-399`") }
+        else { return place.complain("`\(text)` is not a status", fix: "write it as `200` or `200-399`") }
         return low...high
     }
 }

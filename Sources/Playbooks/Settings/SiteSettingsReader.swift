@@ -187,7 +187,7 @@ private enum SiteSettingsReader {
     }
 
     private static func probes(_ document: YAMLMapping) -> [ProbeSettings] {
-        let places = document["probes"]?.items(of: "entries with `workload` and what to look at") ?? []
+        let places = document["probes"]?.items(of: "entries with `workload` and what to check") ?? []
         var named: Set<[String]> = []
         return places.compactMap { place in
             guard let probe = ProbeSettingsReader.entry(place) else { return nil }
@@ -243,10 +243,10 @@ extension LocatedYAML {
     func window() -> WindowSettings? {
         guard let text = line("the window") else { return nil }
         guard let window = WindowSettings(text) else {
-            return complain("`\(text)` is no maintenance window", fix: WindowSettings.form)
+            return complain("`\(text)` is not a maintenance window", fix: WindowSettings.form)
         }
         guard NamedZone.zone(window.zone) != nil else {
-            return complain("`\(window.zone)` is no time zone, or means several", fix: NamedZone.form)
+            return complain("`\(window.zone)` is not a time zone, or means several", fix: NamedZone.form)
         }
         return window
     }
@@ -266,7 +266,7 @@ extension LocatedYAML {
     func server() -> String? {
         guard let server = line("the server") else { return nil }
         guard !server.contains(where: { $0.isWhitespace || $0 == "," }) else {
-            return complain("`\(server)` is no server", fix: "write it as `[USER@]HOST[:PORT]`")
+            return complain("`\(server)` is not a server", fix: "write it as `[USER@]HOST[:PORT]`")
         }
         return server
     }
@@ -275,7 +275,7 @@ extension LocatedYAML {
     func userName() -> String? {
         guard let user = line("the user") else { return nil }
         guard !user.contains(where: { $0.isWhitespace || $0 == "@" || $0 == ":" }) else {
-            return complain("`\(user)` is no user name", fix: "give the host and the port in keys of their own")
+            return complain("`\(user)` is not a user name", fix: "give the host and the port in keys of their own")
         }
         return user
     }

@@ -45,12 +45,12 @@ package struct ReportPage {
             unseen > 0
                 ? """
                 <p class="warn">\(page.say(
-                    "Nobody looked for …. That time is in no figure: it counts neither as up nor as down.",
+                    "Not observed for …. That time is in no figure: it counts neither as up nor as down.",
                     page.length(unseen, at: "observation.secondsUnobserved")
                 ))</p>
                 """ : nil,
             report.missingRuns.map {
-                "<p class=\"warn\">\(page.say("Runs that somebody removed from the record")): \(page.count($0, at: "missingRuns"))</p>"
+                "<p class=\"warn\">\(page.say("Runs that were removed from the record")): \(page.count($0, at: "missingRuns"))</p>"
             },
         ]
         return lines.compactMap(\.self).joined
@@ -165,12 +165,12 @@ package struct ReportPage {
         ("Below budget", "fewer pods are healthy than a PodDisruptionBudget is to keep"),
         ("Planned", "the outage began while Evenkeel moved pods of that workload, in a run or for a person"),
         ("Availability", "observed time that was not down, divided by all observed time"),
-        ("Observed", "the part of the period in which somebody looked; the rest counts neither as up nor as down"),
-        ("Not known", "less than nine tenths of the time were observed, so nobody can speak for all of it"),
+        ("Observed", "the part of the period that has health data; the rest counts neither as up nor as down"),
+        ("Not known", "less than 90% of the time was observed, which is too little for a result"),
         ("Control plane", "the cluster's API, asked every five seconds while a run or a watch was at work"),
         ("Mean time to repair", "mean observed length of the outages that ended"),
         ("Error budget", "the downtime that the objective allows in the time that is judged"),
-        ("Out of service", "from the cordon of a node until it was uncordoned, whoever did it"),
+        ("Out of service", "from the cordon of a node until it was uncordoned, by Evenkeel or otherwise"),
     ]
 
     /// Within a script element nothing is markup but the element's own end.

@@ -21,9 +21,9 @@ package enum Korean {
         "What was done": "수행한 작업", "What the figures mean": "지표 정의",
         "Made by Evenkeel from its own records. All figures are also in this file as JSON.":
             "Evenkeel이 자체 기록을 바탕으로 작성했습니다. 모든 수치는 이 파일에 JSON으로도 들어 있습니다.",
-        "Nobody looked for …. That time is in no figure: it counts neither as up nor as down.":
+        "Not observed for …. That time is in no figure: it counts neither as up nor as down.":
             "$1 동안 관측하지 못했습니다. 이 시간은 가동으로도 중단으로도 계산하지 않습니다.",
-        "Runs that somebody removed from the record": "기록에서 삭제된 실행 수", "✗ not kept": "✗ 미달", "✓ kept": "✓ 달성",
+        "Runs that were removed from the record": "기록에서 삭제된 실행 수", "✗ not kept": "✗ 미달", "✓ kept": "✓ 달성",
         "seen … of the time": "관측률 $1", "… of …": "$1, 목표 $2", "Period before": "이전 기간", "no outage": "중단 없음",
         "Outages": "중단 횟수", "From one outage of a workload to its next": "같은 워크로드의 중단 간격", "Availability": "가용성",
         "of the observed time": "관측 시간 기준", "Downtime in total": "총 중단 시간", "planned": "계획", "unplanned": "비계획",
@@ -50,7 +50,7 @@ package enum Korean {
         "Out of service": "서비스 제외", "Maintenances": "점검 횟수", "Failed": "실패", "Not Ready": "NotReady", "Step": "단계",
         "Times": "횟수", "Retries": "재시도", "Median": "중앙값", "Mean": "평균", "Longest": "최장", "Probe": "프로브",
         "At most": "최대",
-        "By ready pods": "준비된 파드 기준", "Failed looks": "확인 실패", "drain": "드레인", "service": "작업", "reboot": "재부팅",
+        "By ready pods": "준비된 파드 기준", "Failed checks": "확인 실패", "drain": "드레인", "service": "작업", "reboot": "재부팅",
         "verify": "검증", "return": "복귀", "recovery": "회복",
         // Drawings.
         "Nodes over time": "노드별 작업 일정", "Parts of each node's time": "노드별 시간 구성",
@@ -73,16 +73,16 @@ package enum Korean {
         "the outage began while Evenkeel moved pods of that workload, in a run or for a person":
             "Evenkeel이 실행 중에, 또는 사람의 요청으로 그 워크로드의 파드를 옮기는 동안 시작된 중단",
         "observed time that was not down, divided by all observed time": "중단되지 않은 관측 시간을 전체 관측 시간으로 나눈 값",
-        "the part of the period in which somebody looked; the rest counts neither as up nor as down":
+        "the part of the period that has health data; the rest counts neither as up nor as down":
             "기간 중 관측한 시간의 비율. 나머지 시간은 가동으로도 중단으로도 계산하지 않음",
         "Not known": "알 수 없음",
-        "less than nine tenths of the time were observed, so nobody can speak for all of it":
+        "less than 90% of the time was observed, which is too little for a result":
             "관측한 시간이 열에 아홉에 못 미쳐 전체 기간을 판단할 수 없음",
         "the cluster's API, asked every five seconds while a run or a watch was at work":
             "클러스터의 API. 실행이나 관측이 진행되는 동안 몇 초마다 확인함",
         "mean observed length of the outages that ended": "종료된 중단의 평균 관측 시간", "Error budget": "오류 예산",
         "the downtime that the objective allows in the time that is judged": "판정 기간 전체에 대해 목표가 허용하는 중단 시간",
-        "from the cordon of a node until it was uncordoned, whoever did it": "노드를 코든한 때부터 코든을 해제한 때까지의 시간",
+        "from the cordon of a node until it was uncordoned, by Evenkeel or otherwise": "노드를 코든한 때부터 코든을 해제한 때까지의 시간",
         // The board.
         "RUNNING": "진행 중", "STOPPING": "멈추는 중", "PAUSED": "일시 정지", "HALTED": "중단됨", "CRASHED": "비정상 종료",
         "ABORTING": "취소하는 중", "ABORTED": "취소됨", "DONE": "완료", "In maintenance now": "지금 점검 중", "For": "경과",
@@ -132,7 +132,7 @@ package enum Korean {
         "Report the downtime": "중단 시간 보고서",
         "Every wave is checked against the live cluster before it starts. A node that fails stops the run.":
             "웨이브마다 시작하기 전에 실제 클러스터에서 다시 확인합니다. 노드 하나라도 실패하면 실행을 멈춥니다.",
-        "Nobody, as far as the plan can tell.": "계획으로 알 수 있는 한, 영향을 받는 사람이 없습니다.",
+        "No workload, as far as the plan can tell.": "계획으로 알 수 있는 한, 영향을 받는 사람이 없습니다.",
         "…. Fix: …": "$1. 해결 방법: $2", "fix": "해결 방법", "down …": "$1 중단", "wave …": "웨이브 $1", "likewise": "같은 경우:",
         "and … more (--verbose)": "그 밖에 $1개 (--verbose)",
         "nothing, if that is acceptable; otherwise see with --verbose what each of them lacks":

@@ -83,7 +83,7 @@ enum PeriodColumns {
             .figure("P99", "P99", at: "looks.latency.secondsP99", isExtra: true) {
                 .latency($0.looks?.latency?.secondsP99)
             },
-            .figure("FAILED", "Failed looks", at: "looks.failed", isExtra: true) {
+            .figure("FAILED", "Failed checks", at: "looks.failed", isExtra: true) {
                 $0.looks.map { .count($0.failed) } ?? .length(nil)
             },
         ]

@@ -63,7 +63,7 @@ package enum PeriodTable {
             let unseen = length(report.observation.secondsUnobserved)
             let gaps = report.observation.gaps.count.counted("gap")
             lines.append(
-                ("nobody looked for \(unseen) (\(gaps)): in no figure; `evenkeel watch` looks between runs", .warning)
+                ("not observed for \(unseen) (\(gaps)): in no figure; `evenkeel watch` records between runs", .warning)
             )
         }
         return lines.compactMap(\.self) + notices(report.run?.notices ?? [])
@@ -214,7 +214,7 @@ package enum PeriodTable {
         if calm > 0 {
             let longest =
                 report.workloads.filter { !$0.figures.feltSomething }.map(\.figures.secondsUnobserved).max() ?? 0
-            let proviso = report.run != nil && longest > 0 ? "; for up to \(length(longest)) nobody looked" : ""
+            let proviso = report.run != nil && longest > 0 ? "; up to \(length(longest)) not observed" : ""
             parts.append("\(calm.counted(felt > 0 ? "other workload" : "workload")) stayed healthy\(proviso)")
         }
         if unseen > 0 { parts.append("no data of \(unseen.counted("workload"))") }

@@ -27,7 +27,7 @@ package enum NextStep {
             ]
         }
         if let server = plan.missingServer {
-            return ["Saved to \(file). It cannot run yet: it needs the whole control plane, and \(server) is left out."]
+            return ["Saved to \(file). It cannot run yet: it needs the whole control plane, and \(server) is skipped."]
         }
         if plan.namesReplacedAt != nil {
             let arguments = ["verify", file, "--names", "names.tsv", "--save", "site-plan.json"]

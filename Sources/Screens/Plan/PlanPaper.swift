@@ -53,7 +53,7 @@ package struct PlanPaper {
         parts += [.heading("Who notices")]
         parts.append(
             effects.isEmpty
-                ? .text(language.text("Nobody, as far as the plan can tell.")) : .list(effects.map(\.joinedWords))
+                ? .text(language.text("No workload, as far as the plan can tell.")) : .list(effects.map(\.joinedWords))
         )
         if !plan.policy.waivers.isEmpty {
             parts += [.heading("Accepted risks"), .list(plan.policy.waivers.map(\.text))]

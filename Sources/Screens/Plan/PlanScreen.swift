@@ -111,9 +111,9 @@ package struct PlanScreen {
             return [
                 "Then the control plane has \(step.to) and behaves as v\(step.from.major).\(step.from.minor). Later you decide:",
                 "    \(ShellWords.command(["run", "--rollback"]))          brings \(step.from) back, on the same data",
-                "    \(ShellWords.command(["run", "--finish-upgrade"]))    upgrades everything: no way back from then on",
+                "    \(ShellWords.command(["run", "--finish-upgrade"]))    upgrades everything: no rollback after that",
             ]
-        case .confirm: return ["There is no way back once the first control-plane node has its new version."]
+        case .confirm: return ["No rollback is possible once the first control-plane node has its new version."]
         case .back: return []
         }
     }

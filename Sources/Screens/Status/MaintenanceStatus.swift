@@ -67,7 +67,7 @@ package struct MaintenanceStatus: Encodable {
             texts.append("\(undeliveredNotices.counted("notice")) could not be delivered to a hook yet")
         }
         let look =
-            lastLook == nil ? "" : ", last look \(moment(lastLook))\(isSilent ? ": is the service running?" : "")"
+            lastLook == nil ? "" : ", last check \(moment(lastLook))\(isSilent ? ": is the service running?" : "")"
         return ["Unattended maintenance\(look)"]
             + texts.flatMap { TextWrap.lines($0, width: style.textWidth, first: "    ", rest: "        ") }
     }

@@ -124,7 +124,7 @@ package struct StatusScreen {
             let who = others == 0 ? "\(nodes[0]) needs" : "\(nodes[0]) and \(others.counted("other node")) need"
             need("\(who) you: \(why)", quoted(output) + ["    see its history:  \(commands.history(of: nodes[0]))"])
         }
-        for left in report.leftOut { need("\(left.node) was left out: \(left.reason)") }
+        for left in report.leftOut { need("\(left.node) was skipped: \(left.reason)") }
         for node in report.nodes {
             if let reason = node.leftCordoned { need("\(node.node) is done, and was left cordoned: \(reason)") }
         }
@@ -203,7 +203,7 @@ package struct StatusScreen {
             let text =
                 "The control plane has \(step.to) and behaves as v\(step.from.major).\(step.from.minor). Watch it for as long as you like."
             return TextWrap.lines(text, width: style.textWidth) + [
-                "Upgrade everything:  \(commands.run("--finish-upgrade"))   (no way back from then on)",
+                "Upgrade everything:  \(commands.run("--finish-upgrade"))   (no rollback after that)",
                 "Or go back:          \(commands.run("--rollback"))",
             ]
         case .back: return ["The control plane has \(step.to) again."]

@@ -11,4 +11,4 @@ runs:
     says: ["http://127.0.0.1:9: connection refused"]
   - run: echo '[' | evenkeel exec --hosts-file /dev/stdin -- true
     exit: 1
-    says: ["/dev/stdin:1: `[` is no host name or address"]
+    says: ["/dev/stdin:1: `[` is not a host name or address"]
