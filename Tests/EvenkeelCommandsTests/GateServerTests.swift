@@ -144,7 +144,7 @@ extension Processes {
             let hook = HookSettings(moments: [.nodeFailed, .halted], target: .command("sleep 60"))
             let failed = Event.nodeFailed(node: "n1", phase: .servicing, reason: "exit 3")
             let notes = try await tell(hook, failed, Self.halted, time: LeapTime())
-            #expect(notes == ["evenkeel: a hook was not told in time of nodeFailed (n1), halted"])
+            #expect(notes == ["evenkeel: a hook was not notified in time of nodeFailed (n1), halted"])
         }
 
         @Test func `a webhook that never understands costs the run nothing but a note`() async throws {
@@ -152,7 +152,7 @@ extension Processes {
                 server.answer(status: 500)
                 let hook = HookSettings(moments: [.finished], target: .webhook("\(server.url)/hook"), retries: 2)
                 let note = try await tell(hook, .finished).first ?? ""
-                #expect(note.contains("could not be told of finished") && note.contains("answers 500"), "\(note)")
+                #expect(note.contains("could not be notified of finished") && note.contains("answers 500"), "\(note)")
                 #expect(server.asked.count == 3)
             }
         }

@@ -45,7 +45,7 @@ extension Processes {
                     .says("approved", "touch \(site.scratch.path("yes-please"))")
                 #expect(await site.cordoned().isEmpty)
                 try site.scratch.write("", to: "yes-please")
-                try await site.finish().says("a hook could not be told of finished")
+                try await site.finish().says("a hook could not be notified of finished")
                 let told = try site.scratch.text("told")
                 for event in ["started", "halted", "waveStarted", "nodeFinished", "finished"] {
                     #expect(told.contains("\"event\" : \"\(event)\""), "\(event): \(told)")

@@ -35,7 +35,7 @@ package struct StepCheck: Sendable {
             await shell.close()
             return try outcome.get()
         } catch {
-            Console.note("evenkeel: \(node.name): it is unknown whether a step is still at work there: \(error)")
+            Console.note("evenkeel: \(node.name): it is unknown whether a step is still running there: \(error)")
             return nil
         }
     }

@@ -12,7 +12,7 @@ extension CampaignPlanner {
         case .proven: return plan
         case .replaced(let other, let claim):
             Console.note(
-                "evenkeel: the best draft did not pass the proof, so an earlier, proven one is given: \(claim)"
+                "evenkeel: the best plan found did not pass verification, so an earlier, verified one is used: \(claim)"
             )
             return other
         case .refused(let claim): throw Objection("the plan did not pass its own proof, so none is given: \(claim)")

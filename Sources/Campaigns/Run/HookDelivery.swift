@@ -27,7 +27,7 @@ struct HookDelivery: Sendable {
         }
         // It is named with what else is left.
         if Task.isCancelled { return false }
-        note("evenkeel: a hook could not be told of \(message.event): \(trouble)")
+        note("evenkeel: a hook could not be notified of \(message.event): \(trouble)")
         return false
     }
 

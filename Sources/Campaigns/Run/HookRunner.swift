@@ -139,7 +139,7 @@ struct HookRunner: Sendable {
         if messages.isEmpty { return }
         let names = messages.map { message in message.node.map { "\(message.event) (\($0))" } ?? message.event }
         let others = names.count > 10 ? "\(names.count - 10) earlier events, " : ""
-        note("evenkeel: a hook was not told in time of \(others)\(names.suffix(10).joined(separator: ", "))")
+        note("evenkeel: a hook was not notified in time of \(others)\(names.suffix(10).joined(separator: ", "))")
     }
 }
 

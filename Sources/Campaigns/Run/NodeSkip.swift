@@ -25,7 +25,7 @@ package struct NodeSkip {
         let story = try await RunStory.read(record, from: journal, isLast: true)
         guard story.process != nil else {
             let commands = RunCommands(place: place, journal: journal.file)
-            throw CommandFailure("no run is at work: see `evenkeel status`, and continue with `\(commands.resume)`")
+            throw CommandFailure("no run is active: see `evenkeel status`, and continue with `\(commands.resume)`")
         }
         guard let progress = story.rollout.nodes[node] else {
             throw CommandFailure("\(node): is not in the plan of \(record.id): see `evenkeel status --verbose`")

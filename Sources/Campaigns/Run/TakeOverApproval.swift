@@ -26,7 +26,7 @@ package struct TakeOverApproval: Sendable {
         Console.note("\nThe cluster's copy has this playbook:\n\n\(picture)")
         if !inputs.isEmpty { Console.note("\nwith the inputs\n\(inputs.joined(separator: "\n"))") }
         Console.note("\nDigest: \(playbook.digest)\n")
-        if SecretPrompt.canAsk, !Question.confirm("Everybody who may change this copy chooses what runs. Run it?") {
+        if SecretPrompt.canAsk, !Question.confirm("Anyone who can edit this copy controls what runs. Run it?") {
             throw CommandFailure("nothing was taken over", code: .interrupted)
         }
     }

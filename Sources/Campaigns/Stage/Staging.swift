@@ -87,7 +87,7 @@ extension PlanMachines {
         isQuiet: Bool
     ) async throws -> [String: String] {
         guard jobs.bringFiles else { return [:] }
-        if !isQuiet { Console.note("evenkeel: bringing the playbook's files to the nodes") }
+        if !isQuiet { Console.note("evenkeel: uploading the playbook's files to the nodes") }
         let progress = isQuiet ? nil : StageProgress { Console.note($0) }
         var digests: [String: String] = [:]
         for line in await stage(through: shell, parallel: 16, but: done, progress: progress) {

@@ -95,7 +95,9 @@ extension SiteOptions {
         let (loaded, path) = try localKubeconfig(settings)
         var config = loaded
         if config.skipsVerification {
-            Console.note("warning: \(path) skips the verification of \(config.server): anybody may answer in its place")
+            Console.note(
+                "warning: \(path) skips the verification of \(config.server): another server could impersonate it"
+            )
         }
         if config.proxy == nil, let server = URL(string: config.server) {
             config.proxy = WebProxy.named(for: server, in: ProcessInfo.processInfo.environment)

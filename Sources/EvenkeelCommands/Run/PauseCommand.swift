@@ -67,7 +67,7 @@ struct PauseCommand: AsyncParsableCommand {
         let last = try await RunStory.last(in: file)?.summary
         guard let last, case .stopped = last.state, try files.readRecord() != nil else {
             let hint = files.lastLook == nil ? "" : "; to pause `evenkeel maintain`, set `paused: true` in its entry"
-            throw CommandFailure("no run is at work on this machine: see `evenkeel status`\(hint)")
+            throw CommandFailure("no run is active on this machine: see `evenkeel status`\(hint)")
         }
         try files.requestPause(by: by ?? Operator.name)
         Console.result("\(last.id) is paused: nothing starts until `evenkeel resume` or `evenkeel abort`")

@@ -118,7 +118,9 @@ struct WatchCommand: AsyncParsableCommand {
         ) { news in
             if !isQuiet { Console.note("evenkeel: \(Self.line(news, path))") }
         }
-        if !quiet, probes.count > 0 { Console.note("evenkeel: \(probes.count.counted("probe")) at work, into \(path)") }
+        if !quiet, probes.count > 0 {
+            Console.note("evenkeel: \(probes.count.counted("probe")) running, recorded in \(path)")
+        }
         var work: [@Sendable () async throws -> Void] = [{ try await watcher.run() }]
         if let server { work.append { try await server.run { try await page.text() } } }
         work.append { try await probes.run() }

@@ -126,9 +126,9 @@ package enum Korean {
         "Order of the nodes": "노드 순서", "Wave": "웨이브", "…s that move": "이동하는 $1",
         "What runs on each node": "각 노드에서 실행하는 작업",
         "Carrying it out": "실행 방법", "Command": "명령", "Check again that the plan holds": "계획이 아직 유효한지 확인",
-        "Start": "시작", "See how it stands": "진행 상황 보기",
-        "Stop safely; nodes in work are finished": "안전하게 멈추기(작업 중인 노드는 끝냄)",
-        "Continue": "이어서 실행", "Give it up; nodes return to service where that is safe": "그만두기(안전하면 노드를 서비스에 복귀)",
+        "Start": "시작", "Show the status": "진행 상황 보기",
+        "Stop safely; nodes in maintenance are finished": "안전하게 멈추기(작업 중인 노드는 끝냄)",
+        "Continue": "이어서 실행", "Abort; nodes return to service where that is safe": "그만두기(안전하면 노드를 서비스에 복귀)",
         "Report the downtime": "중단 시간 보고서",
         "Every wave is checked against the live cluster before it starts. A node that fails stops the run.":
             "웨이브마다 시작하기 전에 실제 클러스터에서 다시 확인합니다. 노드 하나라도 실패하면 실행을 멈춥니다.",
@@ -141,7 +141,7 @@ package enum Korean {
         "The waves have been changed since they were proven: check them with `evenkeel verify`.":
             "검증한 뒤에 웨이브가 바뀌었습니다. `evenkeel verify`로 확인하세요.",
         "… of … nodes can be …. … … blocked.": "노드 $2대 중 $1대: $3할 수 있습니다. $4대는 막혀 있습니다.",
-        "Some checks could not be made: see below. By the others, … can be ….":
+        "Some checks could not be made: see below. Judging by the others, … can be ….":
             "일부 검사를 수행하지 못했습니다. 아래를 확인하세요. 나머지 검사 기준으로 $1: $2 가능합니다.",
         "The machines were checked over SSH.": "SSH로 머신을 검사했습니다.",
         "The machines were reached, but not checked: that needs a playbook.":
@@ -150,7 +150,7 @@ package enum Korean {
             "머신은 검사하지 않았습니다. --ssh를 추가하세요. 실행할 때 먼저 검사합니다.",
         "The machines were not checked: add --playbook and --ssh.": "머신은 검사하지 않았습니다. --playbook과 --ssh를 추가하세요.",
         "Files and images": "파일과 이미지", "Needed for": "용도", "Missing on": "없는 노드", "on nodes": "대상 노드",
-        "Only a part of the cluster's pods is in the snapshot: take it with -A. By these, … can be ….":
+        "Only a part of the cluster's pods is in the snapshot: take it with -A. Judging by these pods, … can be ….":
             "스냅샷에 파드가 일부만 있습니다. -A로 다시 만드세요. 지금 있는 파드만 보면 $1: $2할 수 있습니다.",
         "… can be ….…": "$1: $2할 수 있습니다.$3", " No service loses more than it may.": " 허용된 수보다 많이 빠지는 서비스는 없습니다.",
         " No PodDisruptionBudget is broken.": " PodDisruptionBudget을 모두 지킵니다.", "All … nodes": "노드 $1대 모두",

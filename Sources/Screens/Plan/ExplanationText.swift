@@ -26,7 +26,7 @@ package struct ExplanationText {
     private func text(_ place: NodeExplanation.Place) -> String {
         let goal = place.version.map { " to go to \($0)" } ?? ""
         let headline = "\(explanation.node) leaves in wave \(place.wave)\(goal): \(place.reason)"
-        if place.earlier.isEmpty { return headline + "\n  No wave before that it could be in." }
+        if place.earlier.isEmpty { return headline + "\n  It cannot be in an earlier wave." }
         return ([headline, "Not earlier:"] + grouped(place.earlier)).joined(separator: "\n")
     }
 

@@ -32,8 +32,8 @@ package enum NextStep {
         if plan.namesReplacedAt != nil {
             let arguments = ["verify", file, "--names", "names.tsv", "--save", "site-plan.json"]
             let order = ["order", "make", file, "--reports", "FOLDER", "--file", "plan.order"]
-            return command("Saved to \(file). If an agent sent the snapshot, it puts the true names in:", order)
-                + command("If not, put them in at the site, with the file of `snapshot --names`:", arguments)
+            return command("Saved to \(file). If an agent sent the snapshot, it restores the real names:", order)
+                + command("If not, restore them at the site, with the file of `snapshot --names`:", arguments)
         }
         if let node = plan.silentNode {
             let arguments = ["run", file] + options + ["--powered-off", node]

@@ -79,7 +79,7 @@ struct ObstacleList {
         let nodes = cause.freed.isEmpty ? cause.blocked.sorted() : cause.freed
         let start =
             cause.freed.isEmpty
-            ? "It blocks, beside other causes: " : "That frees \(nodes.count.counted("node")): "
+            ? "It blocks, together with other causes: " : "That frees \(nodes.count.counted("node")): "
         return fix + TextWrap.list(nodes, width: style.width, indent: start, most: 1)
     }
 

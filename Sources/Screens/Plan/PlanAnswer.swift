@@ -73,11 +73,11 @@ struct PlanAnswer {
         if blocked > 0 { return "\(planned) of \(planned + blocked) nodes can be \(deed). \(blocked) \(verb) blocked." }
         if isPartSeen {
             return
-                "Only a part of the cluster's pods is in the snapshot: take it with -A. By these, \(everyNode(isFirst: false)) can be \(deed)."
+                "Only a part of the cluster's pods is in the snapshot: take it with -A. Judging by these pods, \(everyNode(isFirst: false)) can be \(deed)."
         }
         if hasUnknown {
             return
-                "Some checks could not be made: see below. By the others, \(everyNode(isFirst: false)) can be \(deed)."
+                "Some checks could not be made: see below. Judging by the others, \(everyNode(isFirst: false)) can be \(deed)."
         }
         return
             "\(everyNode(isFirst: true)) can be \(deed).\(plan.totals.evictions > 0 && overridden.isEmpty ? promise : Message())"

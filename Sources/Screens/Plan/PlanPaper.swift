@@ -87,9 +87,9 @@ package struct PlanPaper {
         let options = notes.runOptions ?? []
         return [
             ("Check again that the plan holds", ShellWords.command(["verify", file] + options)),
-            ("Start", ShellWords.command(["run", file] + options)), ("See how it stands", "evenkeel status"),
-            ("Stop safely; nodes in work are finished", "evenkeel pause"), ("Continue", "evenkeel resume"),
-            ("Give it up; nodes return to service where that is safe", "evenkeel abort"),
+            ("Start", ShellWords.command(["run", file] + options)), ("Show the status", "evenkeel status"),
+            ("Stop safely; nodes in maintenance are finished", "evenkeel pause"), ("Continue", "evenkeel resume"),
+            ("Abort; nodes return to service where that is safe", "evenkeel abort"),
             ("Report the downtime", "evenkeel report --output html > report.html"),
         ]
     }

@@ -223,7 +223,7 @@ package struct StatusScreen {
     private var cordoned: [String] {
         folded(
             report.nodes.filter(\.cordoned).map {
-                ["\($0.node) was left cordoned. When it is in order:  \(commands.uncordon($0.node, of: report.run))"]
+                ["\($0.node) was left cordoned. When it is healthy:  \(commands.uncordon($0.node, of: report.run))"]
             },
             into: style.height / 3
         )
