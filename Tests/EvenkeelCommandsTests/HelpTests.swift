@@ -64,6 +64,15 @@ struct HelpTests {
         }
     }
 
+    @Test(arguments: entries)
+    func `help has none of the retired words`(entry: Entry) throws {
+        let retired = try Regex(
+            #"\b(nobody|anybody|nights?|patience|looks?|looked|mend|at work|way back|on the way|taken in|practice)\b"#
+        )
+        let text = entry.text.lowercased().split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        #expect(text.matches(of: retired).map { String(text[$0.range]) } == [])
+    }
+
     /// Each line of `Tests/Released/…/commands.txt` has a command, its arguments, and its options; `=` takes a value.
     @Test(arguments: ["56e6140", "aedf5816"])
     func `every command and option of a released program is still there`(release: String) throws {
