@@ -8,7 +8,7 @@ install -d -m 0750 -o evenkeel -g evenkeel "$home"
 chown root:evenkeel /etc/evenkeel
 
 has_old_home() { [ "$(getent passwd evenkeel | cut -d: -f6)" = "$old_home" ]; }
-is_of_account() { [ "$(stat --format %U "$1" 2>/dev/null)" = evenkeel ]; }
+is_owned_by_account() { [ "$(stat --format %U "$1" 2>/dev/null)" = evenkeel ]; }
 
 # Moves the account's files and all hidden files to the new home. Symlinks keep the old paths valid.
 move_home() {
@@ -16,7 +16,7 @@ move_home() {
     for path in "$old_home"/.[!.]* "$old_home"/*; do
         name=$(basename "$path")
         if [ ! -e "$path" ] || [ -e "$home/$name" ]; then continue; fi
-        case $name in .*) ;; *) is_of_account "$path" || continue ;; esac
+        case $name in .*) ;; *) is_owned_by_account "$path" || continue ;; esac
         mv "$path" "$home/"
         ln -s "$home/$name" "$path"
     done
@@ -26,7 +26,7 @@ move_home() {
 
 # Earlier packages made /var/lib/evenkeel the account's home. usermod refuses while a process of the account runs.
 stopped=
-if has_old_home || is_of_account "$old_home"; then
+if has_old_home || is_owned_by_account "$old_home"; then
     for service in evenkeel-agent evenkeel-maintain evenkeel-watch; do
         [ -d /run/systemd/system ] || break
         case $(systemctl is-active "$service") in active | activating) stopped="$stopped $service" ;; esac

@@ -11,7 +11,7 @@ tree=$work/tree
 maintainer=${MAINTAINER:-$(git -C "$project" log -1 --format='%an <%ae>')}
 
 # Installs the files that both packages contain into $tree.
-lay_out() {
+install_files() {
     local shell
     install -D -m 0755 "$dist/evenkeel" "$tree/usr/bin/evenkeel"
     install -m 0755 "$here"/kubectl-evenkeel "$here"/kubectl_complete-evenkeel "$tree/usr/bin/"
@@ -41,7 +41,7 @@ write_manual() {
 }
 
 # Prints the SBOM as SPDX 2.3: the Swift packages and the statically linked libraries.
-list_parts() {
+print_sbom() {
     local libraries
     libraries=$(dpkg-query --show --showformat '${source:Package} ${source:Version}\n' libssh2-1-dev libsqlite3-dev \
         libssl-dev zlib1g-dev libcurl4-openssl-dev libstdc++-12-dev)
@@ -132,8 +132,8 @@ sign_with_ssh() {
     echo "packaging: the .rpm has no signature of its own: for that, SIGNING_KEY has to be an OpenPGP key" >&2
 }
 
-list_parts >"$work/evenkeel.spdx.json"
-lay_out
+print_sbom >"$work/evenkeel.spdx.json"
+install_files
 make_deb
 make_rpm
 cp "$work/evenkeel.spdx.json" "$dist/"

@@ -12,7 +12,7 @@ root=$work/root
 layout=$work/layout
 
 # add_program SOURCE TARGET: copies a program and its shared libraries into the image.
-add() {
+add_program() {
     local program=$1 library
     install -D -m 0755 "$program" "$root$2"
     for library in $(ldd "$program" | grep -o '/[^ ]*'); do
@@ -20,11 +20,11 @@ add() {
     done
 }
 
-add "$dist/evenkeel" /usr/bin/evenkeel
-add /bin/dash /bin/sh
+add_program "$dist/evenkeel" /usr/bin/evenkeel
+add_program /bin/dash /bin/sh
 for name in ssh cat cut date env grep head ls mkdir rm sed sleep tail timeout touch tr wc ${IMAGE_PROGRAMS:-}; do
     program=$(type -P "$name") || fail "this machine has no program $name for the image"
-    add "$program" "/usr/bin/${name##*/}"
+    add_program "$program" "/usr/bin/${name##*/}"
 done
 install_playbooks "$root"
 install -D -m 0644 -t "$root/etc/ssl/certs" /etc/ssl/certs/ca-certificates.crt
@@ -36,7 +36,7 @@ echo 'evenkeel:x:10001:' >"$root/etc/group"
 
 install -d "$layout/blobs/sha256"
 # add_blob FILE MEDIA-TYPE: moves the file into the blob store, and prints its OCI descriptor.
-blob() {
+add_blob() {
     local sum
     sum=$(sha256sum "$1" | cut -d' ' -f1)
     mv "$1" "$layout/blobs/sha256/$sum"
@@ -50,18 +50,18 @@ tar --append --file "$work/layer.tar" --directory "$root" --mtime="@$SOURCE_DATE
     ./var/lib/evenkeel
 sum=$(sha256sum "$work/layer.tar" | cut -d' ' -f1)
 gzip -9n "$work/layer.tar"
-layer=$(blob "$work/layer.tar.gz" application/vnd.oci.image.layer.v1.tar+gzip)
+layer=$(add_blob "$work/layer.tar.gz" application/vnd.oci.image.layer.v1.tar+gzip)
 
 jq --null-input --arg architecture "$architecture" --arg sum "sha256:$sum" --arg created "$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)" '{
     created: $created, architecture: $architecture, os: "linux", rootfs: {type: "layers", diff_ids: [$sum]},
     config: {User: "10001:10001", WorkingDir: "/var/lib/evenkeel", Entrypoint: ["/usr/bin/evenkeel"],
         Env: ["PATH=/usr/bin:/bin", "HOME=/var/lib/evenkeel", "XDG_STATE_HOME=/var/lib/evenkeel"]}}' >"$work/config.json"
-config=$(blob "$work/config.json" application/vnd.oci.image.config.v1+json)
+config=$(add_blob "$work/config.json" application/vnd.oci.image.config.v1+json)
 
 jq --null-input --argjson config "$config" --argjson layer "$layer" '{
     schemaVersion: 2, mediaType: "application/vnd.oci.image.manifest.v1+json", config: $config, layers: [$layer]}' \
     >"$work/manifest.json"
-manifest=$(blob "$work/manifest.json" application/vnd.oci.image.manifest.v1+json)
+manifest=$(add_blob "$work/manifest.json" application/vnd.oci.image.manifest.v1+json)
 
 jq --null-input --argjson manifest "$manifest" --arg name "localhost/evenkeel:$version" '{schemaVersion: 2, manifests: [
     $manifest + {annotations: {"org.opencontainers.image.ref.name": $name, "io.containerd.image.name": $name}}]}' \

@@ -1,7 +1,7 @@
 # Builds an SBOM (https://spdx.github.io/spdx-spec/v2.3/) from Package.resolved and one `NAME VERSION` line per library.
 def id: "SPDXRef-" + gsub("[^A-Za-z0-9.-]"; "-");
-def part($name; $version; $place):
-  {name: $name, SPDXID: ($name | id), versionInfo: $version, downloadLocation: $place, filesAnalyzed: false,
+def part($name; $version; $location):
+  {name: $name, SPDXID: ($name | id), versionInfo: $version, downloadLocation: $location, filesAnalyzed: false,
    licenseConcluded: "NOASSERTION", licenseDeclared: "NOASSERTION", copyrightText: "NOASSERTION"};
 ($resolved[0].pins | map(part(.identity; .state.version; "git+" + .location + "@" + .state.revision))) as $packages
 | ($libraries | split("\n") | map(select(length > 0) | split(" ") | part(.[0]; .[1]; "NOASSERTION"))) as $libraries

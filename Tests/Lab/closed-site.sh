@@ -23,7 +23,7 @@ has_own_network() { [ "$(readlink "/proc/$1/ns/net")" != "$(readlink /proc/self/
 
 # Creates the vendor's machine as a network namespace. A firewall allows only connections from the site to the vendor.
 connect_vendor() {
-    serve vendor unshare --net sleep infinity
+    start_server vendor unshare --net sleep infinity
     vendor=${servers[vendor]}
     wait_until 10 "the vendor's network" has_own_network "$vendor"
     ip link add vendor type veth peer name site netns "$vendor"
@@ -33,7 +33,7 @@ connect_vendor() {
     at_vendor ip address add "$vendor_address/30" dev site
     at_vendor ip link set site up
     iptables -A INPUT -i vendor -p tcp --syn -j DROP
-    serve vendor-sshd nsenter --net="/proc/$vendor/ns/net" /usr/sbin/sshd -D -e -f /dev/null -h "$lab/ssh_host_key" \
+    start_server vendor-sshd nsenter --net="/proc/$vendor/ns/net" /usr/sbin/sshd -D -e -f /dev/null -h "$lab/ssh_host_key" \
         -o "ListenAddress=$vendor_address" -o "AuthorizedKeysFile=$lab/id_ed25519.pub" -o StrictModes=no -o UseDNS=no \
         -o PidFile=none -o PermitRootLogin=prohibit-password -o "SetEnv=HOME=$work/vendor"
     printf '%s %s\n' "$vendor_address" "$(cut -d' ' -f1,2 "$lab/ssh_host_key.pub")" >"$work/site/vendor_hosts"
@@ -55,7 +55,7 @@ windows: ["$(date -u -d "@$opens" '+%a %H:%M')-$(date -u -d "@$((opens + 3600))"
 END
 }
 
-make_people() {
+create_signers() {
     local name
     for name in kim lee; do
         ssh-keygen -q -t ed25519 -N '' -C "$name" -f "$work/vendor/$name"
@@ -104,22 +104,22 @@ expect_done() {
 }
 
 connect_vendor
-make_people
+create_signers
 at_vendor git init --quiet --bare box.git
 write_site "ssh://$(id -un)@$vendor_address$work/vendor/box.git" reports
 at_site "$program" agent --once --state-dir state
 at_vendor git clone --quiet -b reports box.git reports
-say "the site reports to the vendor's Git server"
+log "the site reports to the vendor's Git server"
 make_order patch reports
 merge_order
-say "the order is merged; the site's window opens in $((opens - $(date +%s))) s"
+log "the order is merged; the site's window opens in $((opens - $(date +%s))) s"
 at_site "$program" agent --once --state-dir state
 [ "$(stat --format %Y "$work/site/patch")" -ge "$opens" ] || fail "the site's window was not waited for"
 at_vendor git -C reports pull --quiet
 expect_done patch reports
 
 ip link set vendor down
-say "no connection at all: orders and reports travel in folders"
+log "no connection at all: orders and reports travel in folders"
 mkdir "$work/site/stick"
 write_site stick stick-reports
 sed -i '/^windows/d' "$work/site/evenkeel.yaml"

@@ -95,14 +95,14 @@ start_balancer
 running >before
 python3 "$here/parts/clients.py" answers 127.0.0.1:8000 &
 sleep 2
-say "$(wc -l <before) containers on 3 hosts, a client is asking"
+log "$(wc -l <before) containers on 3 hosts, a client is asking"
 "$program" plan maintenance --playbook reboot.yaml --save plan.json
 began=$SECONDS
-carry_out 14
-say "$((SECONDS - began)) s for 3 hosts"
+run_with_kills 14
+log "$((SECONDS - began)) s for 3 hosts"
 sleep 1
 failed=$(grep -c failed answers || true)
-say "$failed of $(wc -l <answers) requests failed"
+log "$failed of $(wc -l <answers) requests failed"
 running >after
 diff before after || fail "other containers run than before"
 left=$(leftovers)

@@ -79,20 +79,20 @@ run() {
     # When this script ends for any reason, the kernel kills PID 1 of the lab, and with it all other lab processes.
     setpriv --pdeathsig KILL unshare "${isolation[@]}" "$here/control-plane.sh" inside "$lab" "$programs" "$@" <&0 &
     first_process=$!
-    trap take_down EXIT
+    trap clean_up EXIT
     trap 'exit 130' INT TERM HUP
     wait "$first_process"
 }
 
 # Stops the lab and deletes its folder. Keeps the logs if the command failed.
-take_down() {
+clean_up() {
     local result=$?
     if kill -KILL "$first_process" 2>/dev/null; then wait "$first_process" 2>/dev/null || true; fi
     if [ "$result" = 0 ]; then
         rm -rf "$lab"
     else
         find "$lab" -mindepth 1 -maxdepth 1 ! -name logs -exec rm -rf {} +
-        say "the logs of this run are in $lab/logs" >&2
+        log "the logs of this run are in $lab/logs" >&2
     fi
     exit "$result"
 }
@@ -117,11 +117,11 @@ inside() {
     start_control_plane
     start_kubelets
     wait_until 120 "$nodes ready nodes" all_nodes_ready
-    say "$nodes nodes are ready"
+    log "$nodes nodes are ready"
     if [ -n "$workloads" ]; then
         create_workloads "$workloads"
-        wait_until 180 "the workloads to settle" workloads_settled
-        say "the workloads have settled: $(count_pods) pods"
+        wait_until 180 "the workloads to settle" workloads_ready
+        log "the workloads have settled: $(count_pods) pods"
     fi
 
     local result=0

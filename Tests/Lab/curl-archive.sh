@@ -20,7 +20,7 @@ folder=$(cd "$1" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 echo "curl-archive: building libcurl, which takes a minute"
-begin_private_apt
+set_up_private_apt
 cd "$work"
 private_apt get source --download-only --only-source curl >>apt.log 2>&1 || fail "$(tail -n 1 apt.log)"
 # apt has checked the source's checksums against the signed index already.

@@ -4,8 +4,8 @@
 # PACKAGE:COMMAND, for example curl:curl, skips the package if COMMAND is already on the PATH.
 set -euo pipefail
 
-say() { printf 'debian-packages: %s\n' "$*"; }
-fail() { say "$*" >&2; exit 1; }
+log() { printf 'debian-packages: %s\n' "$*"; }
+fail() { log "$*" >&2; exit 1; }
 
 [ $# -gt 0 ] || fail "usage: debian-packages.sh PACKAGE[:COMMAND]…"
 
@@ -35,10 +35,10 @@ fi
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 
-say "installing ${missing[*]}"
+log "installing ${missing[*]}"
 # Update the package lists only if the installation fails. An offline machine may have the packages in its cache.
 if ! "${as_root[@]}" "${install[@]}" >"$log" 2>&1; then
-    say "refreshing the package lists first"
+    log "refreshing the package lists first"
     "${as_root[@]}" apt-get update >"$log" 2>&1 || fail "apt-get update failed: $(tail -n 1 "$log")"
     "${as_root[@]}" "${install[@]}" >"$log" 2>&1 ||
         fail "cannot install ${missing[*]}: $(grep -m 1 '^E:' "$log" || tail -n 1 "$log")"

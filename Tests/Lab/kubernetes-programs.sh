@@ -6,8 +6,8 @@
 #   EVENKEEL_LAB_CACHE=FOLDER          in place of ${XDG_CACHE_HOME:-~/.cache}/evenkeel
 set -euo pipefail
 
-say() { printf 'kubernetes-programs: %s\n' "$*" >&2; }
-fail() { say "$*"; exit 1; }
+log() { printf 'kubernetes-programs: %s\n' "$*" >&2; }
+fail() { log "$*"; exit 1; }
 
 [[ $# = 1 && $1 =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]] || fail "usage: kubernetes-programs.sh VERSION, for example 1.34.3"
 version=$1
@@ -17,7 +17,7 @@ prefix=$cache/$version
 download() {
     command -v micromamba >/dev/null ||
         fail "micromamba is missing; it downloads Kubernetes $version from conda-forge: https://mamba.readthedocs.io"
-    say "downloading Kubernetes $version from conda-forge"
+    log "downloading Kubernetes $version from conda-forge"
     rm -rf "$prefix"
     micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge \
         "kubernetes-server==$version" "kubernetes-node==$version" "kubernetes-client==$version" >"$prefix.log" 2>&1 ||

@@ -27,8 +27,8 @@ mount -t tmpfs -o mode=0755 packages "$work"
 dist=$here/../../dist
 deb=$(ls "$dist"/evenkeel_*.deb)
 rpm=$(ls "$dist"/evenkeel-*.rpm)
-say() { printf 'packages: %5s s  %s\n' "$SECONDS" "$*"; }
-fail() { say "$*" >&2; exit 1; }
+log() { printf 'packages: %5s s  %s\n' "$SECONDS" "$*"; }
+fail() { log "$*" >&2; exit 1; }
 trap 'fail "stopped in line $LINENO: $BASH_COMMAND"' ERR
 
 # Runs a command, and shows its output only if it fails.
@@ -40,7 +40,7 @@ inside() {
 }
 
 # expect_output SYSTEM TEXT COMMAND…: fails unless the command succeeds in the system and prints the text.
-wanted() {
+expect_output() {
     local output
     output=$(inside "$1" "${@:3}" 2>&1) || fail "$1: ${*:3}: $output"
     grep -qF -- "$2" <<<"$output" || fail "$1: ${*:3} does not say “$2”: $output"
@@ -53,14 +53,14 @@ debian() {
 }
 
 # Installs conda-forge packages into a folder that becomes the /usr of a system.
-forge() {
+conda_install() {
     quietly env HOME="$work" micromamba create --yes --root-prefix "$work/mamba" --prefix "$1" --relocate-prefix /usr \
         --channel conda-forge "${@:2}"
 }
 
 # Installs the programs that the demo needs besides Evenkeel.
 add_programs() {
-    [ -e "$work/programs" ] || forge "$work/programs" bash coreutils openssh
+    [ -e "$work/programs" ] || conda_install "$work/programs" bash coreutils openssh
     cp --archive --link --no-clobber "$work/programs/." "$root/usr"
     install -d "$root/usr/sbin"
     ln -s ../bin/sshd "$root/usr/sbin/"
@@ -68,7 +68,7 @@ add_programs() {
 
 redhat() {
     local base=$work/base-$1
-    forge "$base" "sysroot_linux-64=$1" "libgcc-ng=$2"
+    conda_install "$base" "sysroot_linux-64=$1" "libgcc-ng=$2"
     install -d "$root"/{etc,lib64,usr/bin,var/tmp}
     install -d -m 1777 "$root/tmp"
     ln -s usr/bin usr/sbin usr/lib "$root/"
@@ -83,11 +83,11 @@ redhat() {
     echo 'root:x:0:0::/root:/bin/sh' >"$root/etc/passwd"
     echo 'root:x:0:' >"$root/etc/group"
     install -m 0 /dev/null "$root/etc/shadow"
-    name_base "$1"
+    install_base_stub "$1"
 }
 
 # Installs an empty package that provides the dependencies which a real system would have.
-name_base() {
+install_base_stub() {
     printf '%s\n' 'Name: base' "Version: $1" 'Release: 1' 'Summary: Stands for the base packages' 'License: none' \
         "Provides: /bin/sh, glibc = $1, libgcc, shadow-utils" %description %files >"$work/base.spec"
     quietly rpmbuild -bb --define "_topdir $work/rpm" --define "_rpmdir $work" --define '_build_name_fmt base.rpm' "$work/base.spec"
@@ -108,7 +108,7 @@ image() {
     add_programs
 }
 
-lay_out() {
+create_system() {
     local root=$work/$1
     case $1 in
     debian12) debian bookworm ;;
@@ -144,46 +144,46 @@ remove_package() {
     esac
 }
 
-try_installed() {
+test_install() {
     add_package "$1"
-    wanted "$1" "$("$dist/evenkeel" --version)" chroot --userspec=evenkeel / evenkeel --version
-    wanted "$1" 'USAGE: evenkeel plan' kubectl-evenkeel plan --help
-    wanted "$1" playbook kubectl_complete-evenkeel pl
+    expect_output "$1" "$("$dist/evenkeel" --version)" chroot --userspec=evenkeel / evenkeel --version
+    expect_output "$1" 'USAGE: evenkeel plan' kubectl-evenkeel plan --help
+    expect_output "$1" playbook kubectl_complete-evenkeel pl
     if [[ $1 = debian* ]]; then
-        wanted "$1" 'Plans a Kubernetes upgrade' man -P cat evenkeel-plan-upgrade
+        expect_output "$1" 'Plans a Kubernetes upgrade' man -P cat evenkeel-plan-upgrade
         quietly inside "$1" systemd-analyze verify /usr/lib/systemd/system/evenkeel-{agent,maintain,watch}.service
     fi
     [ ! -e "$work/$1/var/lib/evenkeel" ] || fail "$1: the package has taken the folder of the playbooks"
     [ -e "$work/$1/usr/share/evenkeel/playbooks/library/files.sh" ] || fail "$1: the playbooks lack their library"
     # Create the user for the demo. The image already has a user with this ID.
     quietly inside "$1" useradd --uid 10001 somebody
-    say "$1: installed, and what it brings along is in order"
+    log "$1: installed, and what it brings along is in order"
 }
 
-try_demo() {
+test_demo() {
     local as_user=(chroot --userspec=10001 /) next
     inside "$1" "${as_user[@]}" evenkeel demo --state-dir /tmp/demo >"$work/$1.log" 2>&1 || fail "$1: $(tail -n 3 "$work/$1.log")"
     next=$(sed -n 's/^The record is kept: //p' "$work/$1.log")
     # shellcheck disable=SC2086 # It is a command line.
-    wanted "$1" '12 of 12 nodes done' "${as_user[@]}" $next
-    say "$1: the demo has run, and its report can be read"
+    expect_output "$1" '12 of 12 nodes done' "${as_user[@]}" $next
+    log "$1: the demo has run, and its report can be read"
 }
 
 # Tests the upgrade from earlier packages, in which /var/lib/evenkeel was the home of the service account.
-try_old_home() {
+test_home_migration() {
     local old=/var/lib/evenkeel new=/var/lib/evenkeel-service
     quietly inside "$1" sh -ec "usermod --home $old evenkeel; mkdir -p $old/.local/state; echo kept >$old/.local/state/record
         chown -R evenkeel: $old; mkdir $old/packages"
     add_package "$1"
-    wanted "$1" ":$new:" getent passwd evenkeel
-    wanted "$1" kept chroot --userspec=evenkeel / cat "$new/.local/state/record"
-    wanted "$1" kept chroot --userspec=evenkeel / cat "$old/.local/state/record"
-    wanted "$1" 'root 750' stat --format '%U %a' "$old"
-    wanted "$1" directory stat --format %F "$old/packages"
-    say "$1: the records of an earlier package have moved, and $old belongs to root"
+    expect_output "$1" ":$new:" getent passwd evenkeel
+    expect_output "$1" kept chroot --userspec=evenkeel / cat "$new/.local/state/record"
+    expect_output "$1" kept chroot --userspec=evenkeel / cat "$old/.local/state/record"
+    expect_output "$1" 'root 750' stat --format '%U %a' "$old"
+    expect_output "$1" directory stat --format %F "$old/packages"
+    log "$1: the records of an earlier package have moved, and $old belongs to root"
 }
 
-try_removed() {
+test_upgrade_and_removal() {
     local root=$work/$1 settings=$work/$1/etc/evenkeel/evenkeel.yaml left
     echo 'cluster: shop' >"$settings"
     add_package "$1"
@@ -192,7 +192,7 @@ try_removed() {
     left=$(find "$root/usr" -name '*evenkeel*')
     [ -z "$left" ] || fail "$1: left behind: $left"
     [ -e "$settings" ] || fail "$1: the settings of the site are gone"
-    say "$1: upgraded and removed; only the site's own settings and records are left"
+    log "$1: upgraded and removed; only the site's own settings and records are left"
 }
 
 packaged=(debian12 debian13)
@@ -201,13 +201,13 @@ if command -v micromamba >/dev/null; then
     packaged+=(redhat9 redhat10)
     systems=("${packaged[@]}" image)
 else
-    say "skipped redhat9, redhat10 and image: there is no micromamba"
+    log "skipped redhat9, redhat10 and image: there is no micromamba"
 fi
 
-for system in "${systems[@]}"; do lay_out "$system"; done
-for system in "${packaged[@]}"; do try_installed "$system"; done
+for system in "${systems[@]}"; do create_system "$system"; done
+for system in "${packaged[@]}"; do test_install "$system"; done
 # The demos mostly wait, so they run in parallel.
-for system in "${systems[@]}"; do try_demo "$system" & done
+for system in "${systems[@]}"; do test_demo "$system" & done
 for system in "${systems[@]}"; do wait -n || exit 1; done
-try_old_home debian12
-for system in "${packaged[@]}"; do try_removed "$system"; done
+test_home_migration debian12
+for system in "${packaged[@]}"; do test_upgrade_and_removal "$system"; done

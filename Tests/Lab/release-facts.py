@@ -2,7 +2,7 @@
 """Proposes the rows of the next release in Sources/Releases/kubernetes.json:  release-facts.py 1.39 OLD NEW
 
 OLD and NEW are checkouts of kubernetes/kubernetes: the latest release of the minor before, and the new one.
-Prints what NEW does not know any more. Remedies are written by hand, and so is all that source code does not show.
+Prints what NEW has removed. The fixes, and all facts that the source code does not show, must be added by hand.
 """
 
 import functools
@@ -21,7 +21,7 @@ CONTROLLERS = [
     "k8s.io/controller-manager/**", "k8s.io/cloud-provider/options/**",
     "k8s.io/component-base/config/options", *SERVING,
 ]
-OF_ALL = [
+COMMON_FLAGS = [
     f"k8s.io/component-base/{name}/**"
     for name in ("cli", "logs", "metrics", "version", "featuregate", "compatibility", "zpages", "tracing")
 ]
@@ -78,12 +78,12 @@ def code(path):
     return re.sub(f"({text})|{comment}", lambda match: match[1] or "", path.read_text("utf-8", "replace"), flags=re.S)
 
 
-def sources(root, places):
+def sources(root, locations):
     """Path -> code, without tests."""
     found = {}
-    for place in places:
-        folder = root / re.sub("^k8s.io/", STAGING, place).removesuffix("/**")
-        files = folder.rglob("*.go") if place.endswith("/**") else folder.glob("*.go") if folder.is_dir() else [folder]
+    for location in locations:
+        folder = root / re.sub("^k8s.io/", STAGING, location).removesuffix("/**")
+        files = folder.rglob("*.go") if location.endswith("/**") else folder.glob("*.go") if folder.is_dir() else [folder]
         for file in filter(pathlib.Path.is_file, files):
             path = file.relative_to(root)
             if not file.name.endswith("_test.go") and not {"testing", "testdata", "test"} & set(path.parts):
@@ -92,7 +92,7 @@ def sources(root, places):
 
 
 def arguments(text, start):
-    """What a call is given whose bracket opens just before `start`."""
+    """Returns the arguments of the call whose bracket opens just before `start`."""
     depth, found = 0, [""]
     for word in re.finditer(r'"(?:[^"\\\n]|\\.)*"|`[^`]*`|.', text[start:start + 4000], re.S):
         depth += (word[0] in "([{") - (word[0] in ")]}")
@@ -105,9 +105,9 @@ def arguments(text, start):
     return []
 
 
-def flags(root, places):
+def flags(root, locations):
     """Flag -> the file that declares it."""
-    files = sources(root, places)
+    files = sources(root, locations)
     constant = re.compile(r'(\w+)(?:[ \t]+\w+)?[ \t]*=[ \t]*"([^"\n]*)"')
     constants = {path: dict(constant.findall(text)) for path, text in files.items()}
     everywhere = {name: text for own in constants.values() for name, text in own.items()}
@@ -120,20 +120,20 @@ def flags(root, places):
     for path, text in files.items():
         known = everywhere | constants[path]
         for call in declaration.finditer(text):
-            given = arguments(text, call.end())
+            call_arguments = arguments(text, call.end())
             if call[1]:
-                given = given["Var" in call[1]:]
-                words = re.findall(r'"([^"]*)"|(\w+)', given[0]) if len(given) > 1 else []
+                call_arguments = call_arguments["Var" in call[1]:]
+                words = re.findall(r'"([^"]*)"|(\w+)', call_arguments[0]) if len(call_arguments) > 1 else []
                 name = "".join(literal or known.get(word, "") for literal, word in words)
             else:
-                name = next((word.strip(' \n\t"') for word in given[1:] if word.strip().startswith('"')), "")
+                name = next((word.strip(' \n\t"') for word in call_arguments[1:] if word.strip().startswith('"')), "")
             if re.fullmatch(r"[a-z][a-z0-9_.-]*", name):
                 found.setdefault("--" + name.replace("_", "-"), path)
     return found
 
 
 def gates(root):
-    """Gate -> its file, and the value that ends a component: the opposite of a locked default, or None."""
+    """Maps each gate to its file and its forbidden value: the opposite of a locked default, or None."""
     files = sources(root, GATES)
     declaration = re.compile(r'(\w+)\s+(?:\w+\.)?Feature\s*=\s*"(\w+)"|(\w+)\s*=\s*(?:\w+\.)?Feature\("(\w+)"\)')
     names = {gate[1] or gate[3]: gate[2] or gate[4] for text in files.values() for gate in declaration.finditer(text)}
@@ -149,7 +149,7 @@ def gates(root):
 
 
 def apis(root):
-    """(group, kind) -> version -> the minor from which on it is not served, or None."""
+    """(group, kind) -> version -> the first minor that no longer serves it, or None."""
     found = {}
     for folder in (root / STAGING / "api").glob("*/v[0-9]*"):
         group = GROUPS.get(folder.parent.name, f"{folder.parent.name}.k8s.io")
@@ -166,44 +166,44 @@ def apis(root):
     }
 
 
-def age(version):
+def version_order(version):
     """Orders v1alpha3 < v1beta1 < v1 < v2beta1."""
     major, stage, number = re.fullmatch(r"v(\d+)(alpha|beta|)(\d*)", version).groups()
     return int(major), ("alpha", "beta", "").index(stage), int(number or 0)
 
 
-def lost_apis(minor, old, new):
+def removed_apis(minor, old, new):
     before, after = apis(old), apis(new)
     for (group, kind), versions in sorted(before.items()):
         served = {version for version, end in versions.items() if end is None or end >= minor}
         left = {version for version, end in after.get((group, kind), {}).items() if end is None or end > minor}
-        for version in sorted(served - left, key=age):
+        for version in sorted(served - left, key=version_order):
             yield {
                 "component": "kube-apiserver", "kind": "api", "name": f"{group}/{version}/{kind}".lstrip("/"),
                 # True if the old release serves the kind only in this version.
                 "stored": served == {version},
-                "successor": left and f"{group}/{max(left, key=age)}".lstrip("/"),
+                "successor": left and f"{group}/{max(left, key=version_order)}".lstrip("/"),
                 "source": "APILifecycleRemoved" if versions[version] == minor else f"{STAGING}api",
             }
 
 
-def lost_configurations(old, new):
-    for group, component, place in CONFIGURATIONS:
-        before, after = ({folder.name for folder in (root / place).glob("v[0-9]*")} for root in (old, new))
-        for version in sorted(before - after, key=age):
-            successor = after and f"{group}/{max(after, key=age)}"
+def removed_configurations(old, new):
+    for group, component, location in CONFIGURATIONS:
+        before, after = ({folder.name for folder in (root / location).glob("v[0-9]*")} for root in (old, new))
+        for version in sorted(before - after, key=version_order):
+            successor = after and f"{group}/{max(after, key=version_order)}"
             yield {"component": component, "kind": "config-api", "name": f"{group}/{version}",
-                   "successor": successor, "source": place}
+                   "successor": successor, "source": location}
 
 
-def lost(minor, old, new):
-    for component, places in FLAGS.items():
-        before, after = (flags(root, places + OF_ALL) for root in (old, new))
+def removals(minor, old, new):
+    for component, locations in FLAGS.items():
+        before, after = (flags(root, locations + COMMON_FLAGS) for root in (old, new))
         for name in sorted(before.keys() - after.keys()):
             yield {"component": component, "kind": "flag", "name": name, "source": before[name]}
-    for component, kind, prefix, places, pattern in NAMES:
+    for component, kind, prefix, locations, pattern in NAMES:
         before, after = (
-            {name: path for path, text in sources(root, places).items() for name in re.findall(pattern, text)}
+            {name: path for path, text in sources(root, locations).items() for name in re.findall(pattern, text)}
             for root in (old, new)
         )
         for name in sorted(before.keys() - after.keys()):
@@ -215,8 +215,8 @@ def lost(minor, old, new):
             yield {"kind": "gate", "name": name, "source": before[name][0]}
         elif locked and locked != already:
             yield {"kind": "gate", "name": name, "set": locked, "source": path}
-    yield from lost_apis(minor, old, new)
-    yield from lost_configurations(old, new)
+    yield from removed_apis(minor, old, new)
+    yield from removed_configurations(old, new)
 
 
 def main():
@@ -226,7 +226,7 @@ def main():
     for root in (old, new):
         if not (root / STAGING / "api").is_dir():
             sys.exit(f"release-facts: {root} is no checkout of kubernetes/kubernetes")
-    rows = ({"minor": minor} | {key: value for key, value in row.items() if value} for row in lost(minor, old, new))
+    rows = ({"minor": minor} | {key: value for key, value in row.items() if value} for row in removals(minor, old, new))
     print(",\n".join(json.dumps(row, separators=(",", ":")) for row in rows))
 
 

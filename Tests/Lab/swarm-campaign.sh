@@ -27,12 +27,12 @@ mkdir -p "$work"
 cd "$work"
 
 # Runs a command while only w1 accepts tasks. All tasks end up on one host, as they do after earlier drains.
-crowd() {
+on_one_host() {
     # shellcheck disable=SC2086
     availability pause $hosts
     availability active w1
     "$@"
-    wait_until 120 "the services" all_serve
+    wait_until 120 "the services" all_replicas_running
     # shellcheck disable=SC2086
     availability active $hosts
 }
@@ -48,13 +48,13 @@ create_services() {
     create_service --name agent --mode global lab/app
 }
 
-start_again() {
+restart_services() {
     local entry
     for entry in "${services[@]}"; do engine m1 service update --detach --force "${entry%:*}" >/dev/null; done
-    wait_until 120 "the services on one host" are_crowded
+    wait_until 120 "the services on one host" all_on_one_host
 }
 
-are_crowded() {
+all_on_one_host() {
     local entry
     for entry in "${services[@]}"; do
         [ "$(engine m1 service ps --filter desired-state=running --format '{{.Node}}' "${entry%:*}" | sort -u)" = w1 ]
@@ -64,22 +64,22 @@ are_crowded() {
 is_empty() { [ -z "$(engine "$1" ps --quiet --filter label=com.docker.swarm.task.id)" ]; }
 
 # Drains a host without Evenkeel, for comparison. This also proves that the clients can detect failed requests.
-drain_plainly() {
-    crowd start_again
+drain_without_evenkeel() {
+    on_one_host restart_services
     availability pause "$client"
     sleep 3
     local before all
     before=$(count failed) all=$(wc -l <answers)
     availability drain w1
     wait_until 60 "the end of the tasks" is_empty w1
-    wait_until 120 "the services elsewhere" all_serve
+    wait_until 120 "the services elsewhere" all_replicas_running
     sleep 2
     plain=$(($(count failed) - before))
-    say "a plain drain of one host: $plain of $(($(wc -l <answers) - all)) requests failed"
+    log "a plain drain of one host: $plain of $(($(wc -l <answers) - all)) requests failed"
     availability active w1
 }
 
-all_serve() {
+all_replicas_running() {
     local entry
     for entry in "${services[@]}" "${others[@]}"; do
         [ "$(engine m1 service ls --filter "name=${entry%:*}" --format '{{.Replicas}}')" = "${entry#*:}/${entry#*:}" ]
@@ -100,18 +100,18 @@ count() { grep -c "$1" answers || true; }
 
 write_settings
 engine m1 network create --driver overlay --attachable shop >/dev/null
-crowd create_services
+on_one_host create_services
 start_clients
 sleep 3
-say "all tasks on one host, clients are asking"
+log "all tasks on one host, clients are asking"
 "$program" plan maintenance --playbook reboot.yaml --skip "$client" --output json >plan.json
 began=$SECONDS
-carry_out $((600 / (kills + 10)))
-say "$((SECONDS - began)) s for $(($(wc -l <<<"$hosts") - 1)) hosts"
+run_with_kills $((600 / (kills + 10)))
+log "$((SECONDS - began)) s for $(($(wc -l <<<"$hosts") - 1)) hosts"
 failed=$(count failed)
-say "$failed of $(wc -l <answers) requests failed"
+log "$failed of $(wc -l <answers) requests failed"
 left=$(leftovers "$client")
 [ -z "$left" ] || fail "left behind: $left"
 [ "$failed" = 0 ] || fail "requests failed"
-drain_plainly
+drain_without_evenkeel
 [ "$plain" -gt 0 ] || fail "the clients notice nothing"

@@ -25,13 +25,13 @@ plan() { "$program" plan maintenance --playbook reboot.yaml --output json "$@" >
 expect() { grep -qF -- "$1" "$2" || fail "$fault: not said: $1; said was: $(tail -n 30 "$2")"; }
 
 # Starts the run in the background, and waits until it has paused or drained the first host.
-begin() {
+start_run() {
     "$program" run plan.json --state-dir "state-$fault" >run.log 2>&1 &
     run=$!
-    wait_until 60 "the first host's turn" is_begun
+    wait_until 60 "the first host's turn" has_run_started
 }
-is_begun() { engine m1 node ls --format '{{.Availability}}' | grep -qv Active; }
-end_well() { wait "$run" || fail "$fault: the run ended with $?: $(tail -n 30 run.log)"; }
+has_run_started() { engine m1 node ls --format '{{.Availability}}' | grep -qv Active; }
+expect_run_succeeds() { wait "$run" || fail "$fault: the run ended with $?: $(tail -n 30 run.log)"; }
 
 rollout_paused() {
     create web --replicas 3 --update-failure-action pause --update-monitor 2s lab/app
@@ -60,20 +60,20 @@ fits_nowhere_else() {
 never_healthy() {
     mkdir -p "$lab/switch"
     touch "$lab/switch/on"
-    create shy --constraint node.role==worker --mount "type=bind,source=$lab/switch,target=/switch,readonly" lab/app \
+    create unhealthy --constraint node.role==worker --mount "type=bind,source=$lab/switch,target=/switch,readonly" lab/app \
         sh -c 'test -e /switch/on && exec /bin/app; sleep 3600'
-    wait_until 60 shy runs shy 1/1
-    local place
-    place=$(engine m1 service ps --filter desired-state=running --format '{{.Node}}' shy)
+    wait_until 60 unhealthy runs unhealthy 1/1
+    local node
+    node=$(engine m1 service ps --filter desired-state=running --format '{{.Node}}' unhealthy)
     rm "$lab/switch/on"
-    plan --selector "node.hostname=$place"
-    "$program" run plan.json --state-dir "state-$fault" >run.log 2>&1 && fail "$fault: the run claims to have served $place"
-    say "$fault: $(tail -n 3 run.log | tr '\n' ' ')"
-    [ "$(engine m1 service ps --filter desired-state=running --filter "node=$place" --format '{{.CurrentState}}' shy |
+    plan --selector "node.hostname=$node"
+    "$program" run plan.json --state-dir "state-$fault" >run.log 2>&1 && fail "$fault: the run claims to have served $node"
+    log "$fault: $(tail -n 3 run.log | tr '\n' ' ')"
+    [ "$(engine m1 service ps --filter desired-state=running --filter "node=$node" --format '{{.CurrentState}}' unhealthy |
         cut -d' ' -f1)" = Running ] || fail "$fault: the old task does not serve"
     touch "$lab/switch/on"
     "$program" resume --state-dir "state-$fault" >run.log 2>&1 || fail "$fault: resume: $(tail -n 30 run.log)"
-    wait_until 60 shy runs shy 1/1
+    wait_until 60 unhealthy runs unhealthy 1/1
 }
 
 # `docker stack deploy` during a run resets the services, and so removes the run's temporary changes.
@@ -90,10 +90,10 @@ END
     COLOUR=green engine m1 stack deploy --resolve-image never -c stack.yaml shop >/dev/null 2>&1
     wait_until 60 shop runs shop_front 4/4
     plan --selector node.role=worker
-    begin
+    start_run
     wait_until 60 "a move" is_moving
     COLOUR=blue engine m1 stack deploy --resolve-image never -c stack.yaml shop >/dev/null 2>&1
-    end_well
+    expect_run_succeeds
     wait_until 60 shop runs shop_front 4/4
     engine m1 service inspect shop_front --format '{{.Spec.TaskTemplate.ContainerSpec.Env}}' | grep -q blue ||
         fail "$fault: the deployment was undone"
@@ -104,24 +104,24 @@ quorum_lost() {
     create api --replicas 2 lab/app
     wait_until 60 api runs api 2/2
     plan --selector node.role=worker
-    begin
+    start_run
     host m2 systemctl reboot || true
     host m3 systemctl reboot || true
-    say "$fault: two of three managers are down"
-    end_well
+    log "$fault: two of three managers are down"
+    expect_run_succeeds
 }
 
 # One manager is down. The run must wait, because taking out another manager would break the quorum.
 manager_dead() {
     plan --skip m3
-    begin
+    start_run
     host m3 pkill -KILL dockerd
-    say "$fault: the engine of m3 is dead"
+    log "$fault: the engine of m3 is dead"
     wait_until 300 "the run to wait" grep -q 'cannot start yet.*m3 is not Ready' run.log
     [ "$(engine m1 node ls --format '{{.Status}} {{.ManagerStatus}}' | grep -cE '^Ready (Leader|Reachable)')" = 2 ] ||
         fail "$fault: a second manager has left"
     host m3 systemctl reboot || true
-    end_well
+    expect_run_succeeds
 }
 
 # Another machine takes over a killed run, using only the state in the swarm. A later `docker service rollback` must not
@@ -132,7 +132,7 @@ taken_over() {
     wait_until 60 api runs api 4/4
     before=$(engine m1 service inspect api --format '{{json .Spec}}')
     plan --selector node.role=worker
-    begin
+    start_run
     sleep 2
     kill -KILL "$run"
     wait "$run" 2>/dev/null || true
@@ -164,7 +164,7 @@ for fault in "${faults[@]}"; do
     "$fault"
     left=$(leftovers)
     [ -z "$left" ] || fail "$fault: left behind: $left"
-    say "$fault: as promised, after $((SECONDS - began)) s"
+    log "$fault: as promised, after $((SECONDS - began)) s"
     # shellcheck disable=SC2046
     [ -z "$(engine m1 service ls --quiet)" ] || engine m1 service rm $(engine m1 service ls --quiet) >/dev/null
 done

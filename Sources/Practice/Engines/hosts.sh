@@ -32,18 +32,18 @@ write_keys() {
 start_hosts() {
     local name address
     while read -r name address; do
-        serve "$name" keep_up "$name" "$address"
+        start_server "$name" supervise_host "$name" "$address"
     done <"$lab/hosts.tsv"
     for name in $(host_names); do wait_until 60 "the engine of $name" engine "$name" version; done
 }
 
 # Starts a host again whenever it goes down.
-keep_up() {
-    local name=$1 address=$2 own
-    own=$(readlink /proc/self/ns/net)
+supervise_host() {
+    local name=$1 address=$2 parent_netns
+    parent_netns=$(readlink /proc/self/ns/net)
     while :; do
         unshare --net --mount --uts --ipc --pid --fork --kill-child "$here/swarm.sh" boot "$lab" "$name" "$address" &
-        until [ "$(readlink "/proc/$!/ns/net")" != "$own" ]; do sleep 0.05; done
+        until [ "$(readlink "/proc/$!/ns/net")" != "$parent_netns" ]; do sleep 0.05; done
         ip link add "$name" type veth peer name eth0 netns $!
         ip link set "$name" master lab up
         wait $! || true
@@ -54,18 +54,18 @@ keep_up() {
 
 # Runs as PID 1 of a host.
 boot() {
-    local name=$1 address=$2 own=$lab/$1
+    local name=$1 address=$2 host_dir=$lab/$1
     mount --make-rprivate /
     mount -t proc proc /proc
     echo "$name" >/proc/sys/kernel/hostname
     # Mount a new sysfs for the host's own network devices, but keep the cgroups of the real machine.
-    mount --rbind /sys/fs/cgroup "$own/cgroup"
+    mount --rbind /sys/fs/cgroup "$host_dir/cgroup"
     mount -t sysfs sysfs /sys
-    mount --rbind "$own/cgroup" /sys/fs/cgroup
+    mount --rbind "$host_dir/cgroup" /sys/fs/cgroup
     mount -t tmpfs run /run
     mkdir -p /run/sshd
     # Each Docker engine stores its own key in /etc/docker.
-    mount --bind "$own/etc" /etc/docker
+    mount --bind "$host_dir/etc" /etc/docker
     mount --bind "$lab/shadow" /etc/shadow
     mount --bind "$lab/systemctl" "$(readlink -f /usr/bin/systemctl)"
     cat /proc/sys/kernel/random/uuid >/run/boot_id
@@ -77,13 +77,13 @@ boot() {
     ip link set eth0 up
     ip route add default via "$(address 0)"
     # HOME is changed so that logins skip root's shell startup files, which could have side effects or block.
-    /usr/sbin/sshd -f /dev/null -h "$own/host_key" -o "ListenAddress=$address" -o "AuthorizedKeysFile=$lab/id_ed25519.pub" \
+    /usr/sbin/sshd -f /dev/null -h "$host_dir/host_key" -o "ListenAddress=$address" -o "AuthorizedKeysFile=$lab/id_ed25519.pub" \
         -o PermitRootLogin=prohibit-password -o UseDNS=no -o StrictModes=no -o PidFile=none -o "Subsystem=sftp internal-sftp" \
         -o "SetEnv=PATH=$PATH HOME=$lab"
-    rm -f "$own/docker.sock"
+    rm -f "$host_dir/docker.sock"
     # The lab has no registry, so the engine must use its local images without a pull.
-    DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 dockerd --data-root "$own/docker" --exec-root /run/docker \
-        --pidfile /run/docker.pid -H unix:///run/docker.sock -H "unix://$own/docker.sock" --storage-driver overlay2 \
+    DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 dockerd --data-root "$host_dir/docker" --exec-root /run/docker \
+        --pidfile /run/docker.pid -H unix:///run/docker.sock -H "unix://$host_dir/docker.sock" --storage-driver overlay2 \
         --cgroup-parent "/${lab##*/}/$name" --log-level warn &
     trap 'exit 0' TERM
     while :; do sleep 3600 & wait $! || true; done
@@ -124,10 +124,10 @@ form_swarm() {
         engine "$name" swarm join --advertise-addr "$address" --token "$(engine m1 swarm join-token -q $role)" \
             "$(address 1):2377" >/dev/null
     done <"$lab/hosts.tsv"
-    wait_until 60 "the swarm" swarm_is_whole
+    wait_until 60 "the swarm" all_nodes_ready
 }
 
-swarm_is_whole() {
+all_nodes_ready() {
     [ "$(engine m1 node ls --format '{{.Status}} {{.ManagerStatus}}' | grep -c -E '^Ready (Leader|Reachable)?$')" = \
         $((managers + workers)) ]
 }

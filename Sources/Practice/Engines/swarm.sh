@@ -42,13 +42,13 @@ run() {
     # When this script ends for any reason, the kernel kills PID 1 of the lab, and with it all other lab processes.
     setpriv --pdeathsig KILL unshare --net --pid --mount --fork --kill-child --mount-proc \
         "$here/swarm.sh" inside "$lab" "$@" <&0 &
-    trap "take_down $!" EXIT
+    trap "clean_up $!" EXIT
     trap 'exit 130' INT TERM HUP
     wait $!
 }
 
 # Stops the lab and deletes its folder. Keeps the logs if the command failed.
-take_down() {
+clean_up() {
     local result=$? folder
     kill -KILL "$1" 2>/dev/null && wait "$1" 2>/dev/null || true
     for folder in /sys/fs/cgroup/*/"${lab##*/}" /sys/fs/cgroup/"${lab##*/}"; do
@@ -58,7 +58,7 @@ take_down() {
         rm -rf "$lab"
     else
         find "$lab" -mindepth 1 -maxdepth 1 ! -name logs -exec rm -rf {} +
-        say "the logs of this run are in $lab/logs" >&2
+        log "the logs of this run are in $lab/logs" >&2
     fi
     exit "$result"
 }
@@ -77,7 +77,7 @@ inside() {
     start_hosts
     load_image
     [ -n "$plain" ] || form_swarm
-    say "$((managers + workers)) hosts are ready"
+    log "$((managers + workers)) hosts are ready"
     local result=0
     EVENKEEL_SWARM_LAB=$lab "${command[@]}" || result=$?
     exit "$result"

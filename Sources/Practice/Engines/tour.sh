@@ -11,7 +11,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$here/waiting.sh"
 . "$here/hosts.sh"
 
-all_serve() { ! engine m1 service ls --format '{{.Replicas}}' | awk -F / '$1 != $2 { bad = 1 } END { exit !bad }'; }
+all_replicas_running() { ! engine m1 service ls --format '{{.Replicas}}' | awk -F / '$1 != $2 { bad = 1 } END { exit !bad }'; }
 
 step() {
     printf '\n$ evenkeel %s\n' "$*" >&2
@@ -26,7 +26,7 @@ write_settings
 create_service --name web --replicas 3 lab/app
 create_service --name api --replicas 2 lab/app
 create_service --name database --mount type=volume,source=data,target=/data lab/app
-wait_until 120 "the services" all_serve
+wait_until 120 "the services" all_replicas_running
 echo "A Docker Swarm of $(wc -l <"$lab/hosts.tsv") hosts is up, each with an engine of its own. This is what you would type:" >&2
 step plan maintenance --playbook reboot.yaml --save plan.json
 step run plan.json "$@"

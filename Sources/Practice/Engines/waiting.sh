@@ -1,11 +1,11 @@
 # Functions for logging, starting background servers, and waiting with a timeout. Source this file.
 
-say() { printf 'lab: %4d s  %s\n' "$SECONDS" "$*"; }
+log() { printf 'lab: %4d s  %s\n' "$SECONDS" "$*"; }
 fail() { printf 'lab: %s\n' "$*" >&2; exit 1; }
 
-# serve NAME COMMAND…: starts a server in the background, with its output in logs/NAME.log.
+# start_server NAME COMMAND…: starts a server in the background, with its output in logs/NAME.log.
 declare -A servers=()
-serve() {
+start_server() {
     local name=$1
     shift
     "$@" >"$lab/logs/$name.log" 2>&1 </dev/null &

@@ -13,7 +13,7 @@ from checks import (
     expect_equal,
     expect_in_service,
     expect_no_failed_request,
-    expect_outages_as_seen,
+    expect_outages_match,
     expect_versions,
 )
 from client import Observation
@@ -58,7 +58,7 @@ def upgrade(cluster: Cluster, evenkeel: Evenkeel) -> str:
     expect_no_failed_request(seen)
     expect_always_ready(seen, cluster.workers)
     expect_equal("nodes without proof that they run pods", evenkeel.report()["nodesUnproven"], [])
-    return f"{request_count(seen)}; {expect_outages_as_seen(evenkeel.outages(), seen)}"
+    return f"{request_count(seen)}; {expect_outages_match(evenkeel.outages(), seen)}"
 
 
 def two_minors(cluster: Cluster, evenkeel: Evenkeel) -> str:
@@ -147,7 +147,7 @@ def os_patch(cluster: Cluster, evenkeel: Evenkeel) -> str:
         expect_equal(f"{config} of {node}", cluster.ssh(node, f"cat {config}"), own_config)
         expect_equal(f"the held kubelet of {node}", cluster.ssh(node, "kubelet --version"), f"Kubernetes v{OLD}\n")
     expect_no_failed_request(seen)
-    outages = expect_outages_as_seen(evenkeel.outages(), seen)
+    outages = expect_outages_match(evenkeel.outages(), seen)
     expect(f"{config}.dpkg-dist" in output, "the run's log does not name the waiting conffile")
     expect(f"{config}.dpkg-dist" in evenkeel.succeed("report"), "the report does not name the waiting conffile")
     return f"{request_count(seen)}; {outages}"
@@ -195,7 +195,7 @@ def replace(cluster: Cluster, evenkeel: Evenkeel, node: str) -> Observation:
 def replace_worker(cluster: Cluster, evenkeel: Evenkeel) -> str:
     node = cluster.get("pods", "--namespace", "shop", "--selector", "app=solo")["items"][0]["spec"]["nodeName"]
     seen = replace(cluster, evenkeel, node)
-    return f"{request_count(seen)}; {expect_outages_as_seen(evenkeel.outages(), seen)}"
+    return f"{request_count(seen)}; {expect_outages_match(evenkeel.outages(), seen)}"
 
 
 def replace_control_plane(cluster: Cluster, evenkeel: Evenkeel) -> str:

@@ -57,7 +57,7 @@ def expect_always_ready(seen: Observation, nodes: Sequence[str]) -> None:
         expect(is_steady, f"{node} was not Ready all the time: {states}")
 
 
-def expect_outages_as_seen(reported: dict[str, list[float]], seen: Observation) -> str:
+def expect_outages_match(reported: dict[str, list[float]], seen: Observation) -> str:
     """Compares each outage, and returns the figures of `solo`, whose only pod must have moved."""
     expect(bool(seen["services"]["solo"]["outages"]), "solo had no outage, so there is nothing to compare")
     figures = {}

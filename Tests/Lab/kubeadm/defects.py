@@ -117,7 +117,7 @@ def upgrade_to(*versions: str) -> tuple[str, ...]:
 
 
 AUDIT_POLICY = "\\n      - name: audit-policy-file\\n        value: /etc/audit.yaml"
-SOURCE_AWAY = added("/etc/apt/sources.list.d/old.list", "deb [trusted=yes] http://10.78.0.1:81/old ./")
+UNREACHABLE_SOURCE = added("/etc/apt/sources.list.d/old.list", "deb [trusted=yes] http://10.78.0.1:81/old ./")
 
 # fmt: off
 FIRST = Round(upgrade_to(NEXT), [
@@ -243,7 +243,7 @@ TWO_MINORS = Round(upgrade_to(NEXT, LAST), [
 ])
 
 PATCHING = Round(("maintenance", *playbook_option("os-patch")), [
-    Defect("a package source that is away", "worker-1", SOURCE_AWAY, "source-unreachable"),
+    Defect("a package source that is away", "worker-1", UNREACHABLE_SOURCE, "source-unreachable"),
     Defect("a kubelet that is not on hold", "worker-2",
            Change("apt-mark unhold kubelet", "apt-mark hold kubelet"), "kubernetes-not-held"),
     Defect("a kubelet that does not start at boot", "worker-2",
@@ -263,7 +263,7 @@ HARMLESS = {
     "a pin of apt on the old version": added(
         "/etc/apt/preferences.d/kubelet", "Package: kube*\nPin: version 1.32*\nPin-Priority: 1001"
     ),
-    "a package source that an upgrade does not need is away": SOURCE_AWAY,
+    "a package source that an upgrade does not need is away": UNREACHABLE_SOURCE,
     "a changed configuration file of the kubelet": appended("/etc/default/kubelet", "KUBELET_EXTRA_ARGS=--v=1"),
     "a strict umask for sudo": added("/etc/sudoers.d/umask", "Defaults umask=0077"),
 }

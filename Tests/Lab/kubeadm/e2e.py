@@ -17,7 +17,7 @@ from cluster import HERE, LAB, PROJECT, Cluster, lab_folder
 from evenkeel import Evenkeel
 
 
-def say(text: str) -> None:
+def log(text: str) -> None:
     print(f"e2e: {text}", flush=True)
 
 
@@ -51,7 +51,7 @@ def run_cases(cases: Sequence[Case], program: Path) -> int:
             shutil.rmtree(logs)
         logs.mkdir(parents=True)
         start = time.monotonic()
-        say(f"{case.name} starts")
+        log(f"{case.name} starts")
         is_new = cluster is None or case.needs_new_cluster or cluster.shape != case.shape
         cluster = Cluster(case.shape, logs)
         try:
@@ -60,13 +60,13 @@ def run_cases(cases: Sequence[Case], program: Path) -> int:
             result = case.test(cluster, Evenkeel(program, cluster, case.rights))
         except Exception as error:  # noqa: BLE001 - Any error fails this case only.
             (logs / "failure.log").write_text(traceback.format_exc())
-            say(f"{case.name} FAILED after {time.monotonic() - start:.0f} s: {error}")
+            log(f"{case.name} FAILED after {time.monotonic() - start:.0f} s: {error}")
             cluster.save_diagnostics()
-            say(f"the logs are in {logs}")
+            log(f"the logs are in {logs}")
             cluster = None
         else:
             passed += 1
-            say(f"{case.name} passed in {time.monotonic() - start:.0f} s: {result}")
+            log(f"{case.name} passed in {time.monotonic() - start:.0f} s: {result}")
     return passed
 
 
@@ -90,7 +90,7 @@ def main(names: Sequence[str]) -> int:
             passed = run_cases(cases, program)
         finally:
             subprocess.run([LAB, "down"], check=True, timeout=120, start_new_session=True)
-    say(f"{passed} passed, {len(cases) - passed} failed")
+    log(f"{passed} passed, {len(cases) - passed} failed")
     return 0 if passed == len(cases) else 1
 
 

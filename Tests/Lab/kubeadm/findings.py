@@ -25,7 +25,7 @@ class Finding:
 
 
 @dataclass(frozen=True)
-class Answer:
+class PlanResult:
     exit_code: int
     findings: list[Finding]
     # The complete output of the command.
@@ -36,7 +36,7 @@ def playbook_option(name: str) -> tuple[str, str]:
     return "--playbook", str(PROJECT / "playbooks" / f"{name}.yaml")
 
 
-def check_machines(evenkeel: Evenkeel, arguments: Sequence[str]) -> Answer:
+def check_machines(evenkeel: Evenkeel, arguments: Sequence[str]) -> PlanResult:
     code, text = evenkeel.attempt("plan", *arguments, "--ssh", "--output", "json")
     start = f"\n{text}".find("\n{")
     if start < 0:
@@ -53,4 +53,4 @@ def check_machines(evenkeel: Evenkeel, arguments: Sequence[str]) -> Answer:
         for each in plan["findings"]
         if each["rule"] in MACHINE_RULES
     ]
-    return Answer(code, findings, text)
+    return PlanResult(code, findings, text)

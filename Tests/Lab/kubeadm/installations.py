@@ -65,7 +65,7 @@ class Installation(ABC):
 
         wait_until(f"the hook gets {event}", has_come, seconds)
 
-    def wait_for_first_look(self) -> None:
+    def wait_until_idle(self) -> None:
         """`maintain` logs the next window when it has finished all work that is due."""
         wait_until("maintain has looked once", lambda: "the next window opens" in self.log())
 

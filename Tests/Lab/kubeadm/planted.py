@@ -54,7 +54,7 @@ def planted(cluster: Cluster, defects: Sequence[Defect]) -> Iterator[None]:
         cluster.ssh(defect.node, defect.change.remove)
 
 
-def is_named(defect: Defect, findings: Sequence[Finding]) -> bool:
+def is_reported(defect: Defect, findings: Sequence[Finding]) -> bool:
     obstacles = [each for each in findings if each.node == defect.node and each.is_obstacle and each.fix]
     return any(re.match(defect.expected, str(each)) for each in obstacles)
 
@@ -62,7 +62,7 @@ def is_named(defect: Defect, findings: Sequence[Finding]) -> bool:
 def missed_defects(evenkeel: Evenkeel, each_round: Round) -> list[str]:
     answer = check_machines(evenkeel, [*each_round.arguments, "--input", "LOCK_WAIT=5"])
     expect_equal("exit code of a plan with defects", answer.exit_code, REFUSED)
-    return [defect.name for defect in each_round.defects if not is_named(defect, answer.findings)]
+    return [defect.name for defect in each_round.defects if not is_reported(defect, answer.findings)]
 
 
 def expect_refused_run(cluster: Cluster, evenkeel: Evenkeel) -> None:

@@ -66,7 +66,7 @@ def expect_done(maintain: Installation) -> str:
     return str(entries[0]["text"])
 
 
-def expect_done_and_told(maintain: Installation) -> None:
+def expect_done_and_notified(maintain: Installation) -> None:
     """Also checks that the hook got this outcome once, and no `blocked` event."""
     text = expect_done(maintain)
     messages = maintain.hooks("windowEnded")
@@ -83,7 +83,7 @@ def expect_quiet_after_pause(cluster: Cluster, maintain: Installation, kernel: i
     maintain.wait_for_hook("started", 120)
     maintain.shell("evenkeel pause --wait")
     maintain.restart(settings)
-    maintain.wait_for_first_look()
+    maintain.wait_until_idle()
     expect_kernel(cluster, kernel)
     expect_in_service(cluster)
     troubles = maintain.status()["maintenance"]["troubles"]
@@ -101,7 +101,7 @@ def maintain_service(cluster: Cluster, evenkeel: Evenkeel) -> str:
     opening = math.ceil((time.time() + 12) / 60) * 60
     settings = maintenance(opening, hours=3)
     service.start(settings)
-    service.wait_for_first_look()
+    service.wait_until_idle()
     expect(time.time() < opening, "the service has not ended its first look before the window")
 
     wait_until("a worker reboots", lambda: shutdowns(cluster) != before, 240)
@@ -109,7 +109,7 @@ def maintain_service(cluster: Cluster, evenkeel: Evenkeel) -> str:
     service.restart(settings)
     service.wait_for_hook("windowEnded", 240)
     expect_patched(cluster, 2, before)
-    expect_done_and_told(service)
+    expect_done_and_notified(service)
     status = service.status()
     delay = datetime.fromisoformat(status["startedAt"]).timestamp() - opening
     expect(delay >= 0, f"the run began {-delay:.0f} s before its window")
@@ -139,7 +139,7 @@ def maintain_pod(cluster: Cluster, evenkeel: Evenkeel) -> str:
     pod.wait_until_ready()
     pod.wait_for_hook("windowEnded", 240)
     expect_patched(cluster, 5, before)
-    expect_done_and_told(pod)
+    expect_done_and_notified(pod)
     expect_equal("the node of the next pod", [each["spec"]["nodeName"] for each in pod.pods()], ["worker-2"])
     status = pod.status()
     expect_equal("nodes of the last run", [each["node"] for each in status["nodes"]], ["worker-1"])
@@ -148,7 +148,7 @@ def maintain_pod(cluster: Cluster, evenkeel: Evenkeel) -> str:
     # If the new pod did not know that the window is already done, it would install this kernel.
     publish_kernel(cluster, 6)
     pod.restart(settings)
-    pod.wait_for_first_look()
+    pod.wait_until_idle()
     expect_kernel(cluster, 5)
     expect_done(pod)
 

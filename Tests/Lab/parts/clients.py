@@ -6,7 +6,7 @@ import threading
 import time
 
 
-def ask(service):
+def request_health(service):
     name, _, port = service.partition(":")
     address = socket.getaddrinfo(name, port or 8080, socket.AF_INET, socket.SOCK_STREAM)[0][4]
     with socket.create_connection(address, timeout=2) as connection:
@@ -18,11 +18,11 @@ def ask(service):
         raise OSError(f"{address[0]} answered {answer[:40]!r}")
 
 
-def keep_asking(service, file):
+def request_forever(service, file):
     due = time.monotonic()
     while True:
         try:
-            ask(service)
+            request_health(service)
             result = "ok"
         except OSError as error:
             result = f"failed {error}"
@@ -32,7 +32,7 @@ def keep_asking(service, file):
 
 
 with open(sys.argv[1], "w", buffering=1) as file:
-    threads = [threading.Thread(target=keep_asking, args=(name, file)) for name in sys.argv[2:]]
+    threads = [threading.Thread(target=request_forever, args=(name, file)) for name in sys.argv[2:]]
     for thread in threads:
         thread.start()
     for thread in threads:

@@ -4,22 +4,22 @@ new_key() { openssl ecparam -genkey -name prime256v1 -noout -out "$1" 2>/dev/nul
 
 # new_authority NAME: creates a self-signed CA.
 new_authority() {
-    local at=$lab/pki/$1
-    new_key "$at.key"
-    openssl req -x509 -new -key "$at.key" -subj "/CN=evenkeel lab $1" -days 2 -out "$at.crt"
+    local prefix=$lab/pki/$1
+    new_key "$prefix.key"
+    openssl req -x509 -new -key "$prefix.key" -subj "/CN=evenkeel lab $1" -days 2 -out "$prefix.crt"
 }
 
 # new_certificate NAME SUBJECT EXTENSION [START END]: creates a certificate that the cluster's CA signs. Without dates,
 # it is valid for two days.
 new_certificate() {
-    local at=$lab/pki/$1 subject=$2 extension=$3
+    local prefix=$lab/pki/$1 subject=$2 extension=$3
     local dates=(-days 2)
     [ $# -lt 5 ] || dates=(-startdate "$4" -enddate "$5")
-    new_key "$at.key"
-    openssl req -new -key "$at.key" -subj "$subject" -out "$at.csr"
+    new_key "$prefix.key"
+    openssl req -new -key "$prefix.key" -subj "$subject" -out "$prefix.csr"
     # Unlike `openssl x509`, `openssl ca` can sign a certificate that has already expired.
     openssl ca -batch -notext -config "$lab/pki/ca.conf" -extfile <(echo "$extension") "${dates[@]}" \
-        -in "$at.csr" -out "$at.crt" 2>>"$lab/logs/openssl.log"
+        -in "$prefix.csr" -out "$prefix.crt" 2>>"$lab/logs/openssl.log"
 }
 
 write_authority_settings() {

@@ -8,16 +8,16 @@ choose_command() {
 
 # run_with_kills SECONDS: kills and resumes the run $kills times, each time after at most SECONDS. Then finishes the
 # run.
-carry_out() {
-    local longest=$1 killed=0 failures=0 pause command=(run plan.json)
+run_with_kills() {
+    local max_seconds=$1 killed=0 failures=0 pause command=(run plan.json)
     while [ "$killed" -lt "$kills" ]; do
         "$program" "${command[@]}" --state-dir state >>run.log 2>&1 &
-        pause=$((RANDOM % longest + 1))
+        pause=$((RANDOM % max_seconds + 1))
         sleep "$pause"
         if kill -KILL $! 2>/dev/null; then
             wait $! 2>/dev/null || true
             killed=$((killed + 1))
-            say "killed after $pause s"
+            log "killed after $pause s"
         else
             wait $! && return
             # The command fails if it cannot log in to a host that is rebooting, so try again.

@@ -33,7 +33,7 @@ start_kubelets() {
             labels+=', "pool": "special"'
             taints='{"key": "pool", "value": "special", "effect": "NoSchedule"}'
         fi
-        serve "$(node_name "$number")" python3 "$here/parts/simulated-kubelet.py" --name "$(node_name "$number")" \
+        start_server "$(node_name "$number")" python3 "$here/parts/simulated-kubelet.py" --name "$(node_name "$number")" \
             --address "$(internal_address "$number")" --version "v$version" --labels "{$labels}" --taints "[$taints]" \
             --server "$server" --pki "$lab/pki"
     done
@@ -54,7 +54,7 @@ unlock_own_account() {
 }
 
 # All nodes share one machine. A fake `readlink` makes each SSH session see only its own node's etcd member as local.
-give_members_their_machines() {
+isolate_etcd_members() {
     local number address
     mkdir -p "$lab/bin"
     cat >"$lab/bin/readlink" <<'READLINK'
@@ -90,13 +90,13 @@ start_sshd() {
             'Subsystem sftp internal-sftp'
         # Change HOME so that logins skip the user's shell startup files, which could have side effects or block.
         echo "SetEnv HOME=$lab"
-        [ "$members" = 1 ] || give_members_their_machines
+        [ "$members" = 1 ] || isolate_etcd_members
     } >"$lab/sshd_config"
     if [ "$(id -u)" = 0 ]; then
         unlock_own_account
         mount -t tmpfs -o mode=755 run /run
         mkdir -p /run/sshd
     fi
-    serve sshd /usr/sbin/sshd -D -e -f "$lab/sshd_config"
+    start_server sshd /usr/sbin/sshd -D -e -f "$lab/sshd_config"
     start_jump_host
 }

@@ -6,7 +6,7 @@ jump_address=10.67.0.1
 has_own_network() { [ "$(readlink "/proc/$1/ns/net")" != "$(readlink /proc/self/ns/net)" ]; }
 
 prepare_operator() {
-    serve operator unshare --net sleep infinity
+    start_server operator unshare --net sleep infinity
     local machine=${servers[operator]}
     wait_until 10 "the operator's network" has_own_network "$machine"
     ip link add jump type veth peer name operator netns "$machine"
@@ -29,5 +29,5 @@ start_jump_host() {
         echo "ListenAddress $jump_address:$ssh_port"
         grep -v '^ListenAddress ' "$lab/sshd_config"
     } >"$lab/jump_config"
-    serve jump-host /usr/sbin/sshd -D -e -f "$lab/jump_config"
+    start_server jump-host /usr/sbin/sshd -D -e -f "$lab/jump_config"
 }

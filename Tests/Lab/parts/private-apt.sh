@@ -10,7 +10,7 @@ private_apt() {
 }
 
 # Downloads the package lists from the mirror that this machine uses. apt checks their signatures.
-begin_private_apt() {
+set_up_private_apt() {
     local mirror='' kind tool
     for tool in apt-get dpkg-deb dpkg-source; do
         command -v "$tool" >/dev/null || fail "$tool is missing: run Tests/Lab/debian-packages.sh apt dpkg dpkg-dev"
@@ -28,4 +28,4 @@ begin_private_apt() {
     private_apt get update >"$work/apt.log" 2>&1 || fail "apt-get update failed: see $work/apt.log"
 }
 
-end_private_apt() { rm -rf "$work/lists" "$work/apt-cache"; }
+clean_up_private_apt() { rm -rf "$work/lists" "$work/apt-cache"; }

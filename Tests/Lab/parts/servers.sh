@@ -25,7 +25,7 @@ start_etcd() {
     for number in $(seq "$members"); do all+=,$(node_name "$number")=http://$(member_address "$number"):2380; done
     for number in $(seq "$members"); do
         address=http://$(member_address "$number")
-        serve "etcd-$number" etcd --data-dir "$lab/etcd/$number" --name "$(node_name "$number")" --logger zap \
+        start_server "etcd-$number" etcd --data-dir "$lab/etcd/$number" --name "$(node_name "$number")" --logger zap \
             --listen-client-urls "$address:2379" --advertise-client-urls "$address:2379" \
             --listen-peer-urls "$address:2380" --initial-advertise-peer-urls "$address:2380" --initial-cluster "${all#,}"
     done
@@ -36,7 +36,7 @@ start_control_plane() {
     start_etcd
     for number in $(seq "$members"); do endpoints+=,http://$(member_address "$number"):2379; done
     write_audit_policy
-    serve kube-apiserver "$programs/kube-apiserver" --etcd-servers "${endpoints#,}" \
+    start_server kube-apiserver "$programs/kube-apiserver" --etcd-servers "${endpoints#,}" \
         --bind-address 127.0.0.1 --advertise-address 127.0.0.1 --secure-port "${server##*:}" \
         --etcd-compaction-interval 15s --endpoint-reconciler-type none --service-cluster-ip-range 10.0.0.0/24 \
         --tls-cert-file "$lab/pki/apiserver.crt" --tls-private-key-file "$lab/pki/apiserver.key" \
@@ -45,7 +45,7 @@ start_control_plane() {
         --service-account-signing-key-file "$lab/pki/accounts.key" \
         --audit-policy-file "$lab/audit.yaml" --audit-log-path "$lab/logs/audit.log"
     wait_until 120 "the API server" api GET /readyz
-    say "the API server answers"
+    log "the API server answers"
     api GET /apis/policy | jq --raw-output .preferredVersion.groupVersion >"$lab/policy"
 
     # Before 1.23 the controller manager and the scheduler also served without TLS, unless told not to.
@@ -55,13 +55,13 @@ start_control_plane() {
     # The high API rate limits keep the controllers from throttling, which would delay replacement pods. The node grace
     # period is two minutes, because a busy machine delays heartbeats.
     local client=(--kubeconfig "$lab/kubeconfig-admin" --kube-api-qps 200 --kube-api-burst 400)
-    serve kube-controller-manager "$programs/kube-controller-manager" "${client[@]}" --leader-elect=false \
+    start_server kube-controller-manager "$programs/kube-controller-manager" "${client[@]}" --leader-elect=false \
         --bind-address 127.0.0.1 "${insecure_port[@]}" --cert-dir "$lab/pki/controllers" \
         --node-monitor-grace-period 120s \
         --controllers deployment,replicaset,replicationcontroller,statefulset,daemonset,job,disruption,nodelifecycle,namespace \
         --controllers serviceaccount,serviceaccount-token,garbagecollector,podgc,ttl,endpoint \
         --controllers persistentvolume-binder,pvc-protection,pv-protection "${taint_eviction[@]}" \
         --root-ca-file "$lab/pki/ca.crt" --service-account-private-key-file "$lab/pki/accounts.key"
-    serve kube-scheduler "$programs/kube-scheduler" "${client[@]}" --leader-elect=false \
+    start_server kube-scheduler "$programs/kube-scheduler" "${client[@]}" --leader-elect=false \
         --bind-address 127.0.0.1 "${insecure_port[@]}" --cert-dir "$lab/pki/scheduler"
 }

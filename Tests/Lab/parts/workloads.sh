@@ -24,15 +24,15 @@ finish_jobs() {
 }
 
 # all_match PATH FILTER: succeeds if the jq filter is true for all objects at /apis/PATH.
-settled() { api GET "/apis/$1" | jq --exit-status "[.items[] | $2] | all"; }
+all_match() { api GET "/apis/$1" | jq --exit-status "[.items[] | $2] | all"; }
 
-workloads_settled() {
+workloads_ready() {
     finish_jobs
-    settled apps/v1/deployments '.status.readyReplicas == .spec.replicas' &&
-        settled apps/v1/statefulsets '.status.readyReplicas == .spec.replicas' &&
-        settled apps/v1/daemonsets '.status.desiredNumberScheduled > 0 and .status.numberReady == .status.desiredNumberScheduled' &&
-        settled batch/v1/jobs 'if .metadata.labels.lab == "finishes" then .status.succeeded == .spec.completions else .status.active == .spec.parallelism end' &&
-        settled "$(<"$lab/policy")/poddisruptionbudgets" '.status.disruptionsAllowed > 0'
+    all_match apps/v1/deployments '.status.readyReplicas == .spec.replicas' &&
+        all_match apps/v1/statefulsets '.status.readyReplicas == .spec.replicas' &&
+        all_match apps/v1/daemonsets '.status.desiredNumberScheduled > 0 and .status.numberReady == .status.desiredNumberScheduled' &&
+        all_match batch/v1/jobs 'if .metadata.labels.lab == "finishes" then .status.succeeded == .spec.completions else .status.active == .spec.parallelism end' &&
+        all_match "$(<"$lab/policy")/poddisruptionbudgets" '.status.disruptionsAllowed > 0'
 }
 
 count_pods() { api GET /api/v1/pods | jq '.items | length'; }
