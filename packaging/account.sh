@@ -1,5 +1,6 @@
 # Creates the service account, and its home for state and keys. The home is not /var/lib/evenkeel, because playbooks use
 # that folder as root.
+# shellcheck shell=sh
 home=/var/lib/evenkeel-service
 old_home=/var/lib/evenkeel
 getent passwd evenkeel >/dev/null || useradd --system --user-group --home-dir "$home" --no-create-home \

@@ -91,6 +91,7 @@ Description: Maintenance of cluster nodes without stopping what runs on them
  within the PodDisruptionBudgets, and reports afterwards what users felt.
 CONTROL
     { echo '#!/bin/sh'; echo 'set -e'; cat "$here/account.sh" "$here/started.sh"; } >"$control/postinst"
+    # shellcheck disable=SC2016 # The generated script expands $1.
     { echo '#!/bin/sh'; echo '[ "$1" = remove ] || exit 0'; cat "$here/removed.sh"; } >"$control/prerm"
     chmod 0755 "$control"/{postinst,prerm}
     find "$root" -exec touch --no-dereference --date "@$SOURCE_DATE_EPOCH" {} +

@@ -1,4 +1,5 @@
 # Variables and functions for the release in dist/. build.sh and image.sh source this file.
+# shellcheck shell=bash disable=SC2034 # The scripts that source this file use the variables.
 set -Eeuo pipefail
 export LC_ALL=C TZ=UTC
 umask 022

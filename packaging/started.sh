@@ -1,4 +1,5 @@
 # Restarts the running services with the new program, and starts those that `account.sh` has listed in $stopped.
+# shellcheck shell=sh
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || true
     systemctl try-restart evenkeel-agent.service evenkeel-maintain.service evenkeel-watch.service || true

@@ -38,6 +38,7 @@ connect_vendor() {
         -o PidFile=none -o PermitRootLogin=prohibit-password -o "SetEnv=HOME=$work/vendor"
     printf '%s %s\n' "$vendor_address" "$(cut -d' ' -f1,2 "$lab/ssh_host_key.pub")" >"$work/site/vendor_hosts"
     export GIT_SSH_COMMAND="ssh -F /dev/null -i $lab/id_ed25519 -o UserKnownHostsFile=$work/site/vendor_hosts"
+    # shellcheck disable=SC2086 # The variable is a command with its arguments.
     wait_until 10 "the vendor's SSH" $GIT_SSH_COMMAND "$(id -un)@$vendor_address" true
     ! at_vendor timeout 3 bash -c "</dev/tcp/$site_address/$(cat "$lab/ssh_port")" 2>/dev/null ||
         fail "the vendor can connect to the site"

@@ -71,13 +71,14 @@ start_balancer() {
     wait_until 10 "the balancer" curl -fsS -o /dev/null http://127.0.0.1:8000/health
 }
 
-write_settings() {
+write_compose_settings() {
     local name address
     {
         printf 'compose: {hosts: [m1, m2, m3]}\nssh: {identity: %s, knownHosts: %s, config: /dev/null}\nnodes:\n' \
             "$lab/id_ed25519" "$lab/known_hosts"
         while read -r name address; do printf -- '- {match: {name: %s}, ssh: {host: %s}}\n' "$name" "$address"; done
     } <"$lab/hosts.tsv" >evenkeel.yaml
+    # shellcheck disable=SC2016 # Evenkeel expands $HOST.
     printf 'balancer: {haproxy: %s/haproxy.sock, servers: [web/$HOST]}\n' "$work" >>evenkeel.yaml
     printf 'name: reboot\nsteps:\n- {name: reboot, reboot: true}\n' >reboot.yaml
 }
@@ -89,7 +90,7 @@ leftovers() {
     echo 'show stat' | socat stdio "unix-connect:haproxy.sock" | awk -F, '$1 == "web" && $2 ~ /^m[12]$/ && $18 != "UP" { print $2, $18 }'
 }
 
-write_settings
+write_compose_settings
 start_projects
 start_balancer
 running >before

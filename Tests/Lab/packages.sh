@@ -43,11 +43,12 @@ inside() {
 expect_output() {
     local output
     output=$(inside "$1" "${@:3}" 2>&1) || fail "$1: ${*:3}: $output"
-    grep -qF -- "$2" <<<"$output" || fail "$1: ${*:3} does not say “$2”: $output"
+    grep -qF -- "$2" <<<"$output" || fail "$1: ${*:3} does not print '$2': $output"
 }
 
 debian() {
     local mirror
+    # shellcheck disable=SC2016 # apt-get expands $(REPO_URI).
     read -r mirror < <(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' 'Component: main')
     quietly mmdebstrap --variant=minbase --include=man-db,systemd,bash-completion,openssh-server "$1" "$root" "$mirror"
 }

@@ -7,9 +7,12 @@ Prints what NEW has removed. The fixes, and all facts that the source code does 
 
 import functools
 import json
-import pathlib
 import re
 import sys
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+Row = dict[str, object]
 
 # A location in a checkout is a file, a folder, or `FOLDER/**` with all subfolders. The prefix `k8s.io/` means STAGING.
 STAGING = "staging/src/k8s.io/"
@@ -71,27 +74,27 @@ GROUPS = {
 
 
 @functools.cache
-def code(path):
+def code(path: Path) -> str:
     """A file of Go without its comments."""
     text = r'"(?:[^"\\\n]|\\.)*"|`[^`]*`|\'(?:[^\'\\\n]|\\.)*\''
     comment = r"//[^\n]*|/\*.*?\*/"
     return re.sub(f"({text})|{comment}", lambda match: match[1] or "", path.read_text("utf-8", "replace"), flags=re.S)
 
 
-def sources(root, locations):
+def sources(root: Path, locations: Sequence[str]) -> dict[str, str]:
     """Path -> code, without tests."""
     found = {}
     for location in locations:
         folder = root / re.sub("^k8s.io/", STAGING, location).removesuffix("/**")
         files = folder.rglob("*.go") if location.endswith("/**") else folder.glob("*.go") if folder.is_dir() else [folder]
-        for file in filter(pathlib.Path.is_file, files):
+        for file in filter(Path.is_file, files):
             path = file.relative_to(root)
             if not file.name.endswith("_test.go") and not {"testing", "testdata", "test"} & set(path.parts):
                 found[str(path)] = code(file)
     return found
 
 
-def arguments(text, start):
+def arguments(text: str, start: int) -> list[str]:
     """Returns the arguments of the call whose bracket opens just before `start`."""
     depth, found = 0, [""]
     for word in re.finditer(r'"(?:[^"\\\n]|\\.)*"|`[^`]*`|.', text[start:start + 4000], re.S):
@@ -105,7 +108,7 @@ def arguments(text, start):
     return []
 
 
-def flags(root, locations):
+def flags(root: Path, locations: Sequence[str]) -> dict[str, str]:
     """Flag -> the file that declares it."""
     files = sources(root, locations)
     constant = re.compile(r'(\w+)(?:[ \t]+\w+)?[ \t]*=[ \t]*"([^"\n]*)"')
@@ -116,7 +119,7 @@ def flags(root, locations):
         r"\.((?:Bool|Count|Duration|Float|Int|IP|String|Uint|Func|Text)\w*|Var)P?\("
         r"|\b(?:[rR]egister|registerDeprecated|pflagRegister|normalize)\("
     )
-    found = {}
+    found: dict[str, str] = {}
     for path, text in files.items():
         known = everywhere | constants[path]
         for call in declaration.finditer(text):
@@ -132,7 +135,7 @@ def flags(root, locations):
     return found
 
 
-def gates(root):
+def gates(root: Path) -> dict[str, tuple[str, str | None]]:
     """Maps each gate to its file and its forbidden value: the opposite of a locked default, or None."""
     files = sources(root, GATES)
     declaration = re.compile(r'(\w+)\s+(?:\w+\.)?Feature\s*=\s*"(\w+)"|(\w+)\s*=\s*(?:\w+\.)?Feature\("(\w+)"\)')
@@ -148,9 +151,9 @@ def gates(root):
     return found
 
 
-def apis(root):
+def apis(root: Path) -> dict[tuple[str, str], dict[str, int | None]]:
     """(group, kind) -> version -> the first minor that no longer serves it, or None."""
-    found = {}
+    found: dict[tuple[str, str], dict[str, int | None]] = {}
     for folder in (root / STAGING / "api").glob("*/v[0-9]*"):
         group = GROUPS.get(folder.parent.name, f"{folder.parent.name}.k8s.io")
         for kind in re.findall(r"&(\w+)\{\}", code(folder / "register.go")):
@@ -166,13 +169,16 @@ def apis(root):
     }
 
 
-def version_order(version):
+def version_order(version: str) -> tuple[int, int, int]:
     """Orders v1alpha3 < v1beta1 < v1 < v2beta1."""
-    major, stage, number = re.fullmatch(r"v(\d+)(alpha|beta|)(\d*)", version).groups()
+    match = re.fullmatch(r"v(\d+)(alpha|beta|)(\d*)", version)
+    if not match:
+        raise ValueError(f"{version} is not an API version")
+    major, stage, number = match.groups()
     return int(major), ("alpha", "beta", "").index(stage), int(number or 0)
 
 
-def removed_apis(minor, old, new):
+def removed_apis(minor: int, old: Path, new: Path) -> Iterator[Row]:
     before, after = apis(old), apis(new)
     for (group, kind), versions in sorted(before.items()):
         served = {version for version, end in versions.items() if end is None or end >= minor}
@@ -187,7 +193,7 @@ def removed_apis(minor, old, new):
             }
 
 
-def removed_configurations(old, new):
+def removed_configurations(old: Path, new: Path) -> Iterator[Row]:
     for group, component, location in CONFIGURATIONS:
         before, after = ({folder.name for folder in (root / location).glob("v[0-9]*")} for root in (old, new))
         for version in sorted(before - after, key=version_order):
@@ -196,7 +202,17 @@ def removed_configurations(old, new):
                    "successor": successor, "source": location}
 
 
-def removals(minor, old, new):
+def removed_gates(old: Path, new: Path) -> Iterator[Row]:
+    before, after = gates(old), gates(new)
+    for name in sorted(before.keys() | after.keys()):
+        (path, locked), (_, already) = after.get(name, (None, None)), before.get(name, (None, None))
+        if not path:
+            yield {"kind": "gate", "name": name, "source": before[name][0]}
+        elif locked and locked != already:
+            yield {"kind": "gate", "name": name, "set": locked, "source": path}
+
+
+def removals(minor: int, old: Path, new: Path) -> Iterator[Row]:
     for component, locations in FLAGS.items():
         before, after = (flags(root, locations + COMMON_FLAGS) for root in (old, new))
         for name in sorted(before.keys() - after.keys()):
@@ -208,21 +224,15 @@ def removals(minor, old, new):
         )
         for name in sorted(before.keys() - after.keys()):
             yield {"component": component, "kind": kind, "name": prefix + name, "source": before[name]}
-    before, after = gates(old), gates(new)
-    for name in sorted(before.keys() | after.keys()):
-        (path, locked), (_, already) = after.get(name, (None, None)), before.get(name, (None, None))
-        if not path:
-            yield {"kind": "gate", "name": name, "source": before[name][0]}
-        elif locked and locked != already:
-            yield {"kind": "gate", "name": name, "set": locked, "source": path}
+    yield from removed_gates(old, new)
     yield from removed_apis(minor, old, new)
     yield from removed_configurations(old, new)
 
 
-def main():
+def main() -> None:
     if len(sys.argv) != 4 or not re.fullmatch(r"1\.\d+", sys.argv[1]):
         sys.exit(__doc__)
-    minor, old, new = int(sys.argv[1][2:]), pathlib.Path(sys.argv[2]), pathlib.Path(sys.argv[3])
+    minor, old, new = int(sys.argv[1][2:]), Path(sys.argv[2]), Path(sys.argv[3])
     for root in (old, new):
         if not (root / STAGING / "api").is_dir():
             sys.exit(f"release-facts: {root} is no checkout of kubernetes/kubernetes")

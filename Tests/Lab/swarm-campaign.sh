@@ -98,6 +98,7 @@ start_clients() {
 
 count() { grep -c "$1" answers || true; }
 
+# shellcheck disable=SC2119 # No additional settings are needed.
 write_settings
 engine m1 network create --driver overlay --attachable shop >/dev/null
 on_one_host create_services

@@ -162,7 +162,7 @@ write_settings 'timeouts: {drain: 60s}'
 for fault in "${faults[@]}"; do
     began=$SECONDS
     "$fault"
-    left=$(leftovers)
+    left=$(leftovers none)
     [ -z "$left" ] || fail "$fault: left behind: $left"
     log "$fault: as promised, after $((SECONDS - began)) s"
     # shellcheck disable=SC2046

@@ -1,4 +1,5 @@
 # Functions that start hosts with a Docker engine and sshd, and join them into a swarm. Source this file.
+# shellcheck shell=bash disable=SC2154 # The script that sources this file sets the variables.
 
 address() { echo "10.77.0.$(($1 + 1))"; }
 

@@ -24,14 +24,14 @@ command=()
 read_arguments() {
     while [ $# -gt 0 ]; do
         case $1 in
-        --managers) managers=${2:-} && shift 2 || fail "$usage" ;;
+        --managers) managers=${2:-}; shift 2 || fail "$usage" ;;
         --plain) plain=1 && shift ;;
-        --workers) workers=${2:-} && shift 2 || fail "$usage" ;;
+        --workers) workers=${2:-}; shift 2 || fail "$usage" ;;
         --) shift && command=("$@") && break ;;
         *) fail "unknown argument $1; $usage" ;;
         esac
     done
-    [[ $managers =~ ^[1-9]$ && $workers =~ ^[0-9]+$ ]] && [ "$workers" -le 50 ] || fail "1 to 9 managers, 0 to 50 workers"
+    [[ $managers =~ ^[1-9]$ && $workers =~ ^[0-9]+$ && $((10#$workers)) -le 50 ]] || fail "1 to 9 managers, 0 to 50 workers"
     [ ${#command[@]} -gt 0 ] || fail "no command to run; $usage"
 }
 
@@ -42,7 +42,8 @@ run() {
     # When this script ends for any reason, the kernel kills PID 1 of the lab, and with it all other lab processes.
     setpriv --pdeathsig KILL unshare --net --pid --mount --fork --kill-child --mount-proc \
         "$here/swarm.sh" inside "$lab" "$@" <&0 &
-    trap "clean_up $!" EXIT
+    first_process=$!
+    trap 'clean_up "$first_process"' EXIT
     trap 'exit 130' INT TERM HUP
     wait $!
 }
@@ -50,7 +51,7 @@ run() {
 # Stops the lab and deletes its folder. Keeps the logs if the command failed.
 clean_up() {
     local result=$? folder
-    kill -KILL "$1" 2>/dev/null && wait "$1" 2>/dev/null || true
+    if kill -KILL "$1" 2>/dev/null; then wait "$1" 2>/dev/null || true; fi
     for folder in /sys/fs/cgroup/*/"${lab##*/}" /sys/fs/cgroup/"${lab##*/}"; do
         [ ! -d "$folder" ] || find "$folder" -depth -type d -exec rmdir {} + 2>/dev/null || true
     done

@@ -22,6 +22,7 @@ mkdir -p "$lab/site"
 cd "$lab/site"
 # Keep the run's state in the lab folder, so that it is deleted after the demo.
 export XDG_STATE_HOME=$lab/state
+# shellcheck disable=SC2119 # No additional settings are needed.
 write_settings
 create_service --name web --replicas 3 lab/app
 create_service --name api --replicas 2 lab/app

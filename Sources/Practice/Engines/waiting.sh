@@ -1,4 +1,5 @@
 # Functions for logging, starting background servers, and waiting with a timeout. Source this file.
+# shellcheck shell=bash disable=SC2154 # The script that sources this file sets the variables.
 
 log() { printf 'lab: %4d s  %s\n' "$SECONDS" "$*"; }
 fail() { printf 'lab: %s\n' "$*" >&2; exit 1; }

@@ -4,11 +4,12 @@ import socket
 import sys
 import threading
 import time
+from typing import TextIO
 
 
-def request_health(service):
+def request_health(service: str) -> None:
     name, _, port = service.partition(":")
-    address = socket.getaddrinfo(name, port or 8080, socket.AF_INET, socket.SOCK_STREAM)[0][4]
+    address = socket.getaddrinfo(name, port or 8080, socket.AF_INET, socket.SOCK_STREAM)[0][4][:2]
     with socket.create_connection(address, timeout=2) as connection:
         connection.sendall(b"GET /health HTTP/1.0\r\n\r\n")
         answer = b""
@@ -18,7 +19,7 @@ def request_health(service):
         raise OSError(f"{address[0]} answered {answer[:40]!r}")
 
 
-def request_forever(service, file):
+def request_forever(service: str, file: TextIO) -> None:
     due = time.monotonic()
     while True:
         try:

@@ -1,4 +1,5 @@
 # Creates valid and invalid certificates, tokens and kubeconfigs for the lab. Source this file.
+# shellcheck shell=bash disable=SC2154 # The script that sources this file sets the variables.
 
 new_key() { openssl ecparam -genkey -name prime256v1 -noout -out "$1" 2>/dev/null; }
 

@@ -5,8 +5,9 @@ import logging
 import sys
 import threading
 
-import boto3
-from moto.server import ThreadedMotoServer
+# Only `make conformance` installs these two packages.
+import boto3  # type: ignore
+from moto.server import ThreadedMotoServer  # type: ignore
 
 # Silence the request log, because the caller reads the address from stderr.
 logging.getLogger("werkzeug").setLevel(logging.ERROR)

@@ -1,4 +1,5 @@
 # Functions that kill and resume a run repeatedly. The script that sources this file defines $program, $kills and `log`.
+# shellcheck shell=bash disable=SC2154 # The script that sources this file sets the variables.
 
 # Chooses `resume`, or `run` if the run was killed before it wrote its journal.
 choose_command() {

@@ -1,5 +1,6 @@
 # Creates the operator's machine: a network namespace that can reach only the jump host. Source this file.
 # To run a command there, use `nsenter --net=/proc/$(cat operator_pid)/ns/net`.
+# shellcheck shell=bash disable=SC2154 # The script that sources this file sets the variables.
 
 jump_address=10.67.0.1
 

@@ -1,5 +1,6 @@
 # Runs apt with the sources of Debian bookworm, without changing /etc/apt or /var/lib/apt.
 # The script that sources this file defines the temporary folder $work and the function `fail`.
+# shellcheck shell=bash disable=SC2154 # The script that sources this file sets the variables.
 
 private_apt() {
     local command=$1
@@ -18,6 +19,7 @@ set_up_private_apt() {
     [ -r /usr/share/keyrings/debian-archive-keyring.gpg ] ||
         fail "Debian's archive keys are missing: run Tests/Lab/debian-packages.sh debian-archive-keyring"
     # `read` fails if apt has no Debian source. The next command reports that.
+    # shellcheck disable=SC2016 # apt-get expands $(REPO_URI).
     read -r mirror < <(apt-get indextargets --format '$(REPO_URI)' \
         'Created-By: Packages' 'Origin: Debian' 'Label: Debian' 'Component: main') || true
     [ -n "$mirror" ] || fail "apt on this machine has no Debian archive: run apt-get update"
@@ -27,5 +29,3 @@ set_up_private_apt() {
     done >"$work/sources.list"
     private_apt get update >"$work/apt.log" 2>&1 || fail "apt-get update failed: see $work/apt.log"
 }
-
-clean_up_private_apt() { rm -rf "$work/lists" "$work/apt-cache"; }
