@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// Who may import whom, read from the sources.
@@ -58,8 +59,7 @@ struct ImportTests {
         ],
     ]
 
-    private static let sources = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-        .deletingLastPathComponent().appending(path: "Sources")
+    private static let sources = Project.file("Sources")
 
     @Test(arguments: rooms.keys.sorted())
     func `a room imports only rooms below it`(_ room: String) throws {
@@ -89,7 +89,7 @@ struct ImportTests {
     }
 
     @Test func `the map names every room`() throws {
-        let map = try text(of: Self.sources.deletingLastPathComponent().appending(path: "docs/architecture.md"))
+        let map = try text(of: Project.file("docs/architecture.md"))
         let folders = try FileManager.default.contentsOfDirectory(atPath: Self.sources.path)
         // `CZlib` and the like are C.
         let rooms = folders.filter { !$0.hasPrefix("C") || $0.dropFirst().first?.isLowercase == true }

@@ -45,7 +45,7 @@ struct PlainWordsTests {
                 for match in line.text.matches(of: /\]\(([^)#]*)#?([^)]*)\)/) where !match.1.contains("://") {
                     let path = match.1.isEmpty ? page.path : Self.resolved(folder + match.1)
                     let place = "\(page.path):\(line.number): \(match.0)"
-                    let file = MarkdownPage.project.appending(path: path).path
+                    let file = Project.file(path).path
                     #expect(FileManager.default.fileExists(atPath: file), "\(place)")
                     if !match.2.isEmpty { #expect(anchors[path]?.contains(String(match.2)) == true, "\(place)") }
                 }

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 extension Conformance {
@@ -20,8 +21,7 @@ extension Conformance {
             _ edit: (String) -> String = { $0 },
             _ body: () async throws -> Void
         ) async throws {
-            let file = URL(filePath: #filePath).deletingLastPathComponent()
-                .appending(path: "../../docs/rbac.yaml")
+            let file = Project.file("docs/rbac.yaml")
             let text = edit(try String(contentsOf: file, encoding: .utf8))
                 .replacing("kind: User\n  name: evenkeel", with: "kind: User\n  name: lab-powerless")
             var created: [String] = []
@@ -136,8 +136,7 @@ extension Conformance {
 
         @Test func `the manifest for running in the cluster meets the level restricted`() async throws {
             let lab = try Lab.required()
-            let file = URL(filePath: #filePath).deletingLastPathComponent()
-                .appending(path: "../../docs/evenkeel-in-cluster.yaml")
+            let file = Project.file("docs/evenkeel-in-cluster.yaml")
             let documents = try String(contentsOf: file, encoding: .utf8).components(separatedBy: "\n---\n")
             let deployment = try #require(documents.first { $0.contains("kind: Deployment") })
                 .replacing("namespace: evenkeel", with: "namespace: restricted")

@@ -15,8 +15,7 @@ struct DemoTests {
 
     @Test func `a folder whose run is still open is refused before a cluster begins`() async throws {
         try await Scratch.with { scratch in
-            let paused = URL(filePath: #filePath).deletingLastPathComponent()
-                .appending(path: "../Released/aedf5816/paused")
+            let paused = Project.file("Tests/Released/aedf5816/paused")
             try FileManager.default.copyItem(atPath: paused.path, toPath: scratch.path("record"))
             try await scratch.run("demo --keep record", exits: 64).says("name another folder").omits("simulated cluster")
         }

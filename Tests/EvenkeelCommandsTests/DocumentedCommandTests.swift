@@ -63,7 +63,7 @@ struct DocumentedCommandTests {
     }
 
     private static func linesOfPlaybooks() throws -> [CommandLineText] {
-        let folder = MarkdownPage.project.appending(path: "playbooks")
+        let folder = Project.file("playbooks")
         return try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".yaml") }.flatMap
         { name in
             let text = try String(contentsOf: folder.appending(path: name), encoding: .utf8)

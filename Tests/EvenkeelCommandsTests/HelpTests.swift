@@ -76,9 +76,7 @@ struct HelpTests {
     /// Each line of `Tests/Released/…/commands.txt` has a command, its arguments, and its options; `=` takes a value.
     @Test(arguments: ["56e6140", "aedf5816"])
     func `every command and option of a released program is still there`(release: String) throws {
-        let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
-            path: "../Released/\(release)/commands.txt"
-        )
+        let file = Project.file("Tests/Released/\(release)/commands.txt")
         let lines = try String(contentsOf: file, encoding: .utf8).split(separator: "\n")
         #expect(lines.count > 25)
         for line in lines {

@@ -1,12 +1,13 @@
 import Foundation
 import Subprocess
+import TestSupport
 import Testing
 
 extension Processes {
     /// Requests to AWS ECS, as moto's server takes them: its models are those of the real service.
     @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil)) struct MotoTests {
         @Test func `instances are read, drained and given back`() async throws {
-            let parts = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../Lab/parts")
+            let parts = Project.file("Tests/Lab/parts")
             _ = try await Subprocess.run(
                 .name("python3"),
                 arguments: [parts.appending(path: "ecs-server.py").path],

@@ -47,7 +47,7 @@ struct OperationsPageTests {
 
     /// Every Swift file below a folder of the project, as one text.
     private static func sources(_ path: String) throws -> String {
-        let folder = MarkdownPage.project.appending(path: path)
+        let folder = Project.file(path)
         let files = FileManager.default.enumerator(at: folder, includingPropertiesForKeys: nil)
         let sources = (files?.compactMap { $0 as? URL } ?? []).filter { $0.pathExtension == "swift" }
         return try sources.map { try String(contentsOf: $0, encoding: .utf8) }.joined(separator: "\n")

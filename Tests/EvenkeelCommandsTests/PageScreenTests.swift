@@ -37,7 +37,7 @@ struct PageScreenTests {
             if !isRecording { Issue.record("\(place): the program prints now:\n\(now.joined(separator: "\n"))") }
         }
         guard isRecording, lines != page.lines.map(\.text) else { return }
-        try Data(lines.joined(separator: "\n").utf8).write(to: MarkdownPage.project.appending(path: page.path))
+        try Data(lines.joined(separator: "\n").utf8).write(to: Project.file(page.path))
         Issue.record("recorded \(page.path)")
     }
 
@@ -48,7 +48,7 @@ struct PageScreenTests {
     private static func reader(at site: PracticeSite) throws -> Tool {
         let scratch = site.scratch
         try FileManager.default.createDirectory(atPath: scratch.path("bin"), withIntermediateDirectories: true)
-        let playbooks = MarkdownPage.project.appending(path: "playbooks").path
+        let playbooks = Project.file("playbooks").path
         for (name, target) in [("bin/evenkeel", try Tool.path), ("playbooks", playbooks)] {
             try FileManager.default.createSymbolicLink(atPath: scratch.path(name), withDestinationPath: target)
         }

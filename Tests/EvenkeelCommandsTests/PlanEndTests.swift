@@ -5,7 +5,7 @@ import Testing
 
 /// The end of a plan that is longer than the screen, on a cluster of thirty nodes.
 struct PlanEndTests {
-    private static let snapshot = MarkdownPage.project.appending(path: "Tests/Benchmarks/Data/thirty-nodes.json")
+    private static let snapshot = Project.file("Tests/Benchmarks/Data/thirty-nodes.json")
 
     /// The same cluster with a PodDisruptionBudget that lets nothing go.
     private static func blocked(by budget: String) throws -> String {

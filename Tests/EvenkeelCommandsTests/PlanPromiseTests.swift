@@ -14,7 +14,7 @@ extension Processes {
             }
             let command = try #require(CommandLineText.all(in: code).first { $0.text.contains("--canary") })
             let line = command.words.dropFirst().joined(separator: " ")
-            let playbooks = MarkdownPage.project.appending(path: "playbooks").path
+            let playbooks = Project.file("playbooks").path
             try await PracticeSite.with(cluster: .demo(seed: 1, startingAt: Site.now)) { site in
                 try FileManager.default.createSymbolicLink(
                     atPath: site.scratch.path("playbooks"),

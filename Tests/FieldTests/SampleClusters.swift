@@ -1,24 +1,23 @@
 import ClusterModel
 import Foundation
+import TestSupport
 
 @testable import Kubernetes
 
 /// Snapshots of clusters that other tests have, by a name for each.
 enum SampleClusters {
-    private static let tests = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-
     private static let files: [String: String] = {
-        let field = "EvenkeelCommandsTests/Field"
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: tests.appending(path: field).path)) ?? []
+        let field = "Tests/EvenkeelCommandsTests/Field"
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: Project.file(field).path)) ?? []
         let files = names.map { ($0, "\(field)/\($0)/cluster.json.gz") }.filter {
-            FileManager.default.fileExists(atPath: tests.appending(path: $0.1).path)
+            FileManager.default.fileExists(atPath: Project.file($0.1).path)
         }
-        return Dictionary(uniqueKeysWithValues: files + [("thirty-nodes", "Benchmarks/Data/thirty-nodes.json")])
+        return Dictionary(uniqueKeysWithValues: files + [("thirty-nodes", "Tests/Benchmarks/Data/thirty-nodes.json")])
     }()
 
     static let names = files.keys.sorted()
 
     static func cluster(_ name: String) throws -> Cluster {
-        try SnapshotReader.read(paths: [tests.appending(path: files[name, default: ""]).path])
+        try SnapshotReader.read(paths: [Project.file(files[name, default: ""]).path])
     }
 }

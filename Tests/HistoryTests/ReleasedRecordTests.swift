@@ -1,6 +1,7 @@
 import Foundation
 import Ports
 import Rollout
+import TestSupport
 import Testing
 
 @testable import History
@@ -35,7 +36,7 @@ struct ReleasedRecordTests {
     }
 
     private func copy(_ name: String) throws -> String {
-        let released = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../Released/\(name)").path
+        let released = Project.file("Tests/Released/\(name)").path
         try FileManager.default.copyItem(atPath: released, toPath: site.folder + "/state")
         return site.folder + "/state/journal.sqlite"
     }

@@ -10,7 +10,7 @@ struct FuzzTests {
     /// Objects of real snapshots, small enough to be damaged thousands of times.
     private static func seeds() throws -> [[UInt8]] {
         try ["nodes", "pods", "pdbs", "replicasets", "jobs", "deployments"].map { name in
-            let data = try Data(contentsOf: testFolder.appendingPathComponent("Snapshots/three-nodes/\(name).json"))
+            let data = try Data(contentsOf: Project.file("Tests/KubernetesTests/Snapshots/three-nodes/\(name).json"))
             let list = try JSONSerialization.jsonObject(with: data) as? [String: Any]
             let items = try #require(list?["items"] as? [Any])
             let kept: [String: Any] = ["kind": "List", "items": Array(items.prefix(2))]

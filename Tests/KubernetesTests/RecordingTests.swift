@@ -2,6 +2,7 @@ import ClusterModel
 import Foundation
 import HTTP
 import Ports
+import TestSupport
 import Testing
 
 @testable import Kubernetes
@@ -11,7 +12,7 @@ import Testing
 ///
 /// `EVENKEEL_RECORD=1` writes that file anew, for a person to read.
 struct RecordingTests {
-    private static let file = testFolder.appendingPathComponent("Recordings/outcomes.txt")
+    private static let file = Project.file("Tests/KubernetesTests/Recordings/outcomes.txt")
 
     private static let outcomes: [String: String] = {
         let lines = ((try? String(contentsOf: file, encoding: .utf8)) ?? "").split(separator: "\n")

@@ -7,7 +7,7 @@ import Testing
 
 /// However people keep and send what kubectl has written, it gives the same cluster.
 struct SnapshotFormTests {
-    private static let file = testFolder.appendingPathComponent("Snapshots/three-nodes.json")
+    private static let file = Project.file("Tests/KubernetesTests/Snapshots/three-nodes.json")
     private let folder = ScratchFolder()
 
     /// What stands in the file.

@@ -1,12 +1,13 @@
 import ClusterModel
 import Foundation
+import TestSupport
 import Testing
 
 @testable import Kubernetes
 
 /// What a snapshot does not say is neither "nothing" nor bad news.
 struct SnapshotGapTests {
-    private static let gaps = testFolder.appendingPathComponent("Snapshots/gaps")
+    private static let gaps = Project.file("Tests/KubernetesTests/Snapshots/gaps")
     private let folder = ScratchFolder()
 
     private static func read(_ name: String) throws -> Cluster {

@@ -1,12 +1,13 @@
 import ClusterModel
 import Foundation
+import TestSupport
 import Testing
 
 @testable import Kubernetes
 
 struct SnapshotTests {
-    private static let file = testFolder.appendingPathComponent("Snapshots/three-nodes.json").path
-    private static let lists = testFolder.appendingPathComponent("Snapshots/three-nodes").path
+    private static let file = Project.file("Tests/KubernetesTests/Snapshots/three-nodes.json").path
+    private static let lists = Project.file("Tests/KubernetesTests/Snapshots/three-nodes").path
     private static let node = #"{"apiVersion":"v1","kind":"Node","metadata":{"name":"n1"}}"#
     private let folder = ScratchFolder()
 

@@ -9,8 +9,8 @@ import Testing
 /// What a snapshot holds, and what it must never hold.
 struct TakenSnapshotTests {
     private static let files = [
-        testFolder.appendingPathComponent("Snapshots/three-nodes.json").path,
-        testFolder.deletingLastPathComponent().appendingPathComponent("Benchmarks/Data/thirty-nodes.json").path,
+        Project.file("Tests/KubernetesTests/Snapshots/three-nodes.json").path,
+        Project.file("Tests/Benchmarks/Data/thirty-nodes.json").path,
     ]
     private let folder = ScratchFolder()
 

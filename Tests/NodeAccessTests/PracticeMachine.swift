@@ -31,7 +31,7 @@ struct PracticeMachine: Sendable {
         inputs: [String: String] = [:],
         _ body: (inout PracticeMachine) async throws -> Void
     ) async throws {
-        let path = URL(filePath: #filePath).appending(path: "../../../playbooks/\(name).yaml").standardized.path
+        let path = Project.file("playbooks/\(name).yaml").path
         let playbook = try PlaybookFile(path).playbook
         let environment = PlaybookEnvironment(node: "node-1", role: role, targetVersion: version, runID: "run")
         try await TestNode.run(isOverlaid: true) { node in

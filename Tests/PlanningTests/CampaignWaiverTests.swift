@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import TestSupport
 import Testing
 
 @testable import Planning
@@ -47,7 +48,7 @@ import Testing
     }
 
     @Test func `every rule has its row on the page, which says whether it can be waived`() throws {
-        let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../docs/findings.md")
+        let file = Project.file("docs/findings.md")
         let page = try String(contentsOf: file.standardizedFileURL, encoding: .utf8)
         let rows = page.components(separatedBy: "\n").filter { $0.hasPrefix("| `") }
         #expect(rows.count == Finding.Rule.allCases.count)

@@ -1,6 +1,7 @@
 import BuiltInPlaybooks
 import Foundation
 import Playbooks
+import TestSupport
 import Testing
 
 @Suite struct IncludeTests {
@@ -118,11 +119,11 @@ import Testing
     }
 
     @Test func `the program has exactly the files of the folder`() throws {
-        let all = try FileManager.default.subpathsOfDirectory(atPath: projectFolder.appending(path: "playbooks").path)
+        let all = try FileManager.default.subpathsOfDirectory(atPath: Project.file("playbooks").path)
         let files = all.filter { $0 != "library" }.sorted()
         #expect(files == BuiltInPlaybooks.paths)
         for path in files {
-            #expect(try projectText("playbooks/\(path)") == BuiltInPlaybooks.text(of: path), "\(path)")
+            #expect(try Project.text(of: "playbooks/\(path)") == BuiltInPlaybooks.text(of: path), "\(path)")
         }
     }
 

@@ -32,7 +32,7 @@ import Testing
     func `a good playbook with some bytes changed is read or refused`(seed: Int) throws {
         var generator = SplitMix(seed: UInt64(seed) &+ 1_000)
         let files = ["playbooks/kubeadm-upgrade.yaml", "docs/evenkeel.example.yaml"]
-        var bytes = Array(try projectText(files[seed % files.count]).utf8)
+        var bytes = Array(try Project.text(of: files[seed % files.count]).utf8)
         for _ in 0..<Int.random(in: 1..<8, using: &generator) {
             let place = Int.random(in: bytes.indices, using: &generator)
             switch Int.random(in: 0..<3, using: &generator) {

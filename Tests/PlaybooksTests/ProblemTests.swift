@@ -1,5 +1,6 @@
 import Foundation
 import Playbooks
+import TestSupport
 import Testing
 
 /// Bad files, and the complaints that must be made about them, exactly and in this order.
@@ -12,11 +13,16 @@ import Testing
 
         /// A case of a file in `Problems` is `== NAME`, the text, and a line with `!! ` for each complaint.
         static func all(in name: String) throws -> [BadFile] {
-            try ("\n" + projectText("Tests/PlaybooksTests/Problems/\(name)")).dropLast().split(separator: "\n== ").map {
-                let (name, parts) = ($0.prefix { $0 != "\n" }, $0.split(separator: "\n!! ").map(String.init))
-                let text = parts[0].dropFirst(name.count + 1) + "\n"
-                return BadFile(testDescription: String(name), text: String(text), complaints: Array(parts.dropFirst()))
-            }
+            try ("\n" + Project.text(of: "Tests/PlaybooksTests/Problems/\(name)")).dropLast().split(separator: "\n== ")
+                .map {
+                    let (name, parts) = ($0.prefix { $0 != "\n" }, $0.split(separator: "\n!! ").map(String.init))
+                    let text = parts[0].dropFirst(name.count + 1) + "\n"
+                    return BadFile(
+                        testDescription: String(name),
+                        text: String(text),
+                        complaints: Array(parts.dropFirst())
+                    )
+                }
         }
 
         func expectRefusal<Value>(by load: (_ file: String, _ text: String) throws(YAMLProblems) -> Value) {

@@ -1,5 +1,6 @@
 import Foundation
 import Playbooks
+import TestSupport
 import Testing
 import Yams
 
@@ -18,11 +19,11 @@ extension Playbook {
 
     private func playbook(_ name: String) throws -> Playbook {
         let path = "playbooks/\(name).yaml"
-        return try Playbook.load(file: path, text: projectText(path))
+        return try Playbook.load(file: path, text: Project.text(of: path))
     }
 
     @Test func `every playbook that is shipped is tested here`() throws {
-        let files = try FileManager.default.contentsOfDirectory(atPath: projectFolder.appending(path: "playbooks").path)
+        let files = try FileManager.default.contentsOfDirectory(atPath: Project.file("playbooks").path)
         #expect(files.filter { $0.hasSuffix(".yaml") }.sorted() == Self.playbooks.map { "\($0).yaml" })
     }
 
@@ -67,7 +68,7 @@ extension Playbook {
     }
 
     @Test func `the example is the defaults, but for what there is none of by default`() throws {
-        var settings = try SiteSettings.load(file: "e", text: projectText("docs/evenkeel.example.yaml"))
+        var settings = try SiteSettings.load(file: "e", text: Project.text(of: "docs/evenkeel.example.yaml"))
         #expect(settings.objectives.first == ObjectiveSettings(workload: GlobPattern("shop/web"), availability: 0.9995))
         #expect(settings.objectives.map(\.name) == ["shop/web", "shop/* (tier=gold)"])
         #expect(settings.probes.map(\.source) == ["http", "tcp", "command", "prometheus"])
@@ -87,7 +88,7 @@ extension Playbook {
     }
 
     @Test func `the example writes every default out`() throws {
-        let example = try #require(try Yams.compose(yaml: projectText("docs/evenkeel.example.yaml"))?.mapping)
+        let example = try #require(try Yams.compose(yaml: Project.text(of: "docs/evenkeel.example.yaml"))?.mapping)
         let empty = example.flatMap { key, value -> [String] in
             guard let section = value.mapping else {
                 return value.scalar?.string.isEmpty == true ? [key.string ?? ""] : []
@@ -109,10 +110,10 @@ extension Playbook {
 
     @Test(arguments: SettingsSection.allCases)
     func `every key of the settings is in the example and documented`(section: SettingsSection) throws {
-        let example = try #require(try Yams.compose(yaml: projectText("docs/evenkeel.example.yaml")))
+        let example = try #require(try Yams.compose(yaml: Project.text(of: "docs/evenkeel.example.yaml")))
         let found = keys(of: section.rawValue.split(separator: ".").map(String.init), in: example)
         #expect(found == Set(section.keys))
-        let reference = try projectText("docs/configuration.md")
+        let reference = try Project.text(of: "docs/configuration.md")
         for key in section.keys {
             let path = section.rawValue.isEmpty ? key : "\(section.rawValue).\(key)"
             #expect(reference.contains("`\(path)`"), "\(path)")
@@ -130,13 +131,13 @@ extension Playbook {
 
     @Test(arguments: PlaybookSection.allCases)
     func `every key of a playbook is documented`(section: PlaybookSection) throws {
-        let reference = try projectText("docs/playbook-reference.md")
+        let reference = try Project.text(of: "docs/playbook-reference.md")
         for key in section.keys { #expect(reference.contains("| `\(key)` |"), "\(section): \(key)") }
         for name in PlaybookEnvironment.names { #expect(reference.contains("| `\(name)` |")) }
     }
 
     @Test func `the example in the guide is a playbook`() throws {
-        let guide = try projectText("docs/playbooks.md")
+        let guide = try Project.text(of: "docs/playbooks.md")
         let example = try #require(guide.firstMatch(of: /(?s)```yaml\n(.*?)```/))
         let playbook = try Playbook.load(file: "docs/playbooks.md", text: String(example.1))
         #expect(playbook.steps(for: .firstControlPlane).count > playbook.steps(for: .worker).count)

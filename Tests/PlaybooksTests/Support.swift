@@ -45,10 +45,4 @@ final class Machine {
     }
 }
 
-let projectFolder = URL(filePath: #filePath).appending(path: "../../..").standardized
-
-func projectText(_ path: String) throws -> String {
-    try String(contentsOf: projectFolder.appending(path: path), encoding: .utf8)
-}
-
 func load(_ text: String) throws -> SiteSettings { try SiteSettings.load(file: "e.yaml", text: text) }

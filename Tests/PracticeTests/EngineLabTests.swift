@@ -18,9 +18,7 @@ struct EngineLabTests {
         try files.createDirectory(atPath: folder, withIntermediateDirectories: true)
         defer { try? files.removeItem(atPath: folder) }
         try EngineLab.write(to: folder)
-        let project = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent()
-        let own = project.appending(path: "Sources/Practice/Engines").path
+        let own = Project.file("Sources/Practice/Engines").path
         let names = try files.contentsOfDirectory(atPath: own).sorted()
         #expect(try files.contentsOfDirectory(atPath: folder).sorted() == names)
         for name in names {

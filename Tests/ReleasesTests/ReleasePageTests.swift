@@ -1,13 +1,13 @@
 import ClusterModel
 import Foundation
 import Releases
+import TestSupport
 import Testing
 
 /// The page about releases is made from the tables that the program reads. `EVENKEEL_RECORD=1` writes it.
 struct ReleasePageTests {
     @Test func `the page says what the tables say`() throws {
-        let page = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../docs/releases.md")
-            .standardizedFileURL
+        let page = Project.file("docs/releases.md")
         let text = Self.page(ReleaseTable.kubernetes.facts, AddOnTable.standard.addOns)
         if ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] != nil {
             try text.write(to: page, atomically: true, encoding: .utf8)

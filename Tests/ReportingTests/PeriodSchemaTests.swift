@@ -1,14 +1,16 @@
+import Foundation
 import Reliability
 import Reporting
+import TestSupport
 import Testing
 
 struct PeriodSchemaTests {
     private let schema: JSON
 
-    init() throws { schema = try JSON(file: "../../docs/period-report.schema.json") }
+    init() throws { schema = try JSON(file: Project.file("docs/period-report.schema.json")) }
 
     @Test func `a period's JSON is what the schema says`() throws {
-        #expect(faults(try JSON(file: "Golden/period.json"), schema, at: "report") == [])
+        #expect(faults(try JSON(file: Golden.folder().appending(path: "period.json")), schema, at: "report") == [])
     }
 
     @Test func `the schema knows the control plane's probe and a crashed run`() throws {

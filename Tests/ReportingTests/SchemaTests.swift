@@ -1,14 +1,16 @@
+import Foundation
 import FoundationEssentials
 import Reporting
+import TestSupport
 import Testing
 
 struct SchemaTests {
     private let schema: JSON
 
-    init() throws { schema = try JSON(file: "../../docs/report.schema.json") }
+    init() throws { schema = try JSON(file: Project.file("docs/report.schema.json")) }
 
     @Test func `the schema names exactly the keys of a report`() throws {
-        let report = try JSON(file: "Golden/felt.json")
+        let report = try JSON(file: Golden.folder().appending(path: "felt.json"))
         #expect(Self.differences(report, schema, at: "report") == [])
     }
 
@@ -61,9 +63,8 @@ enum JSON: Decodable, Equatable {
     case bool(Bool)
     case null
 
-    init(file: String) throws {
-        let folder = URL(filePath: #filePath).deletingLastPathComponent()
-        self = try JSONDecoder().decode(JSON.self, from: try Data(contentsOf: folder.appending(path: file)))
+    init(file: URL) throws {
+        self = try JSONDecoder().decode(JSON.self, from: try Data(contentsOf: file))
     }
 
     init(of value: some Encodable) throws {

@@ -16,7 +16,7 @@ struct KoreanBoardTests {
         start: String,
         end: String
     ) throws {
-        let text = try String(contentsOf: MarkdownPage.project.appending(path: path), encoding: .utf8)
+        let text = try Project.text(of: path)
         let first = try #require(text.firstRange(of: start))
         let part = text[first.upperBound...].prefix(upTo: try #require(text.firstRange(of: end)).lowerBound)
         // What begins with a space goes on with another text.

@@ -1,4 +1,4 @@
-package import Foundation
+import Foundation
 
 /// A page of the documentation, taken apart as far as its tests need it.
 package struct MarkdownPage: Sendable {
@@ -20,23 +20,20 @@ package struct MarkdownPage: Sendable {
         package let kind: Kind
     }
 
-    package static let project = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-        .deletingLastPathComponent()
-
     /// Seen from the project's folder.
     package let path: String
     package let lines: [Line]
 
     /// The README and every page of `docs/`.
     package static func all() throws -> [MarkdownPage] {
-        let names = try FileManager.default.contentsOfDirectory(atPath: project.appending(path: "docs").path)
+        let names = try FileManager.default.contentsOfDirectory(atPath: Project.file("docs").path)
         let pages = names.filter { $0.hasSuffix(".md") }.sorted().map { "docs/\($0)" }
         return try (["README.md"] + pages).map(MarkdownPage.init)
     }
 
     package init(path: String) throws {
         self.path = path
-        let text = try String(contentsOf: Self.project.appending(path: path), encoding: .utf8)
+        let text = try Project.text(of: path)
         var fence: Kind?
         var last = Kind.blank
         lines = text.split(separator: "\n", omittingEmptySubsequences: false).enumerated().map { index, text in

@@ -18,8 +18,7 @@ func benchmarkCampaignLength(arguments: [String]) async throws {
         let maxOut = option("--out", of: arguments).flatMap { CountOrPercent($0) } ?? .percent(10)
         return await CampaignLength(try SnapshotReader.read(paths: [snapshot]), maxOut: maxOut).measure(seeds: seeds)
     }
-    let data = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-        .appending(path: "Data/thirty-nodes.json")
+    let data = Project.file("Tests/Benchmarks/Data/thirty-nodes.json")
     await CampaignLength(try SnapshotReader.read(paths: [data.path]), maxOut: .count(3)).measure(seeds: 40)
     for (nodes, seeds) in [(60, 20), (200, 10), (1000, 2)] {
         let file = FileManager.default.temporaryDirectory.appending(path: "fleet-\(UUID().uuidString).json")

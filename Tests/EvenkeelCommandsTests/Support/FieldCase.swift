@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 import Yams
 
@@ -34,7 +35,7 @@ struct FieldCase: Decodable {
         let because: String?
     }
 
-    static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../Field").standardized
+    static let folder = Project.file("Tests/EvenkeelCommandsTests/Field")
 
     static let names: [String] = {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []

@@ -31,8 +31,7 @@ struct ReleasedSite: ClusterSite {
 
     static func with(state: String, _ body: (ReleasedSite) async throws -> Void) async throws {
         try await Scratch.with { scratch in
-            let released = URL(filePath: #filePath).deletingLastPathComponent()
-                .appending(path: "../../Released/1260579e").path
+            let released = Project.file("Tests/Released/1260579e").path
             for (name, copy) in [state: "state", "site": "site", "playbook.yaml": "playbook.yaml"] {
                 try FileManager.default.copyItem(atPath: "\(released)/\(name)", toPath: scratch.path(copy))
             }

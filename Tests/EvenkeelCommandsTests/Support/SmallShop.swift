@@ -2,6 +2,7 @@ import ClusterModel
 import Foundation
 import History
 import Ports
+import TestSupport
 import Testing
 
 /// A snapshot of one control-plane node and three workers in two zones, with a budget that can never allow an eviction.
@@ -12,9 +13,7 @@ enum SmallShop {
     @discardableResult
     static func with<Value>(_ body: (Scratch) async throws -> Value) async throws -> Value {
         try await Scratch.with { scratch in
-            let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
-                path: "../Snapshots/small-shop.json"
-            )
+            let file = Project.file("Tests/EvenkeelCommandsTests/Snapshots/small-shop.json")
             try FileManager.default.copyItem(atPath: file.path, toPath: scratch.path("shop.json"))
             try scratch.write("name: patch\nsteps:\n  - name: install\n    run: \"true\"\n", to: "patch.yaml")
             return try await body(scratch)

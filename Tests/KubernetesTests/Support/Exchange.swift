@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import TestSupport
 import Testing
 
 /// One exchange with a real API server (Kubernetes 1.36.2): what was asked, and what came back.
@@ -37,7 +38,7 @@ struct Exchange: Decodable, Sendable, CustomTestStringConvertible {
     }
 
     static let all: [Exchange] = {
-        let url = testFolder.appendingPathComponent("Recordings/exchanges.ndjson")
+        let url = Project.file("Tests/KubernetesTests/Recordings/exchanges.ndjson")
         let text = (try? String(contentsOf: url, encoding: .utf8)) ?? ""
         return text.split(separator: "\n").compactMap { line in
             try? JSONDecoder().decode(Exchange.self, from: Data(line.utf8))

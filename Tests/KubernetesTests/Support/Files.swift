@@ -4,9 +4,6 @@ import Testing
 
 @testable import Kubernetes
 
-/// The folder of this target, where its recordings and snapshots lie.
-let testFolder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-
 /// A folder that is made with its first file, and gone with its owner. A suite that has one gives each test a new one.
 final class ScratchFolder: Sendable {
     let url = FileManager.default.temporaryDirectory.appendingPathComponent("evenkeel-\(UUID().uuidString)")

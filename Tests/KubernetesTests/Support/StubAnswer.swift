@@ -45,7 +45,7 @@ struct StubAnswer: Sendable {
 
     /// A file of the folder Recordings: the status, headers, an empty line, the body.
     static func recorded(_ name: String) throws -> StubAnswer {
-        let url = testFolder.appendingPathComponent("Recordings/\(name).http")
+        let url = Project.file("Tests/KubernetesTests/Recordings/\(name).http")
         let text = try String(contentsOf: url, encoding: .utf8)
         let halves = text.split(separator: "\n\n", maxSplits: 1, omittingEmptySubsequences: false)
         let head = halves[0].split(separator: "\n")

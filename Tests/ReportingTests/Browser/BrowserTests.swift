@@ -69,8 +69,7 @@ import Testing
         try Self.browse(language: look.language) { browser in
             try look.show(in: browser)
             let picture = try browser.picture()
-            let file = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-                .appending(path: "Golden/page-\(look.name).png")
+            let file = Project.file("Tests/ReportingTests/Golden/page-\(look.name).png")
             if ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] == "1" {
                 try picture.write(to: file)
                 Issue.record("recorded \(file.lastPathComponent): look at it")
