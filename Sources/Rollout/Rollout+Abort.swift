@@ -7,6 +7,7 @@ extension Rollout {
         isAborting = true
         conclusion = nil
         stopping = "aborted by \(who)"
+        stopsOnRequest = false
         inFlight = InFlight()
         marksAreCertain = marks.isEmpty
         rememberBegunSteps(but: settled)

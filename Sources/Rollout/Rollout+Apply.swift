@@ -13,9 +13,9 @@ extension Rollout {
         case .joined(let node, let healthy): join(node, healthy, at: instant)
         case .waveFinished: finishWave(at: instant)
         case .stopRequested: break
-        case .interrupted: stopping = stopping ?? "interrupted"
+        case .interrupted: stopOnRequest()
         case .hurried:
-            stopping = stopping ?? "interrupted"
+            stopOnRequest()
             isHurried = true
         case .aborting(let who): beginAbort(by: who, at: instant)
         case .aborted: conclusion = .aborted
@@ -239,10 +239,16 @@ extension Rollout {
         }
     }
 
+    /// An earlier cause, such as a failure, stays the reason of the halt.
+    private mutating func stopOnRequest() {
+        if stopping == nil { (stopping, stopsOnRequest) = ("interrupted", true) }
+    }
+
     /// Takes up a halted run: what failed is tried again from where it stood, and what was given back waits anew.
     private mutating func resume(at instant: Instant) {
         let settled = nodesBetweenSteps
         stopping = nil
+        stopsOnRequest = false
         isHurried = false
         isAborting = false
         openGates = []

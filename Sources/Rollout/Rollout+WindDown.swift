@@ -119,15 +119,16 @@ extension Rollout {
         var look = view.map(WaveLook.init)
         if isAborting { return windBack(&look) }
         let course: RunCourse = isHurried ? .stopSoon : .stop
+        let halt = Effect.record(.halted(reason: stopping ?? "", code: stopsOnRequest ? .interrupted : .other))
         guard let wave else {
             let isBusy = inFlight.contains { !$0.mayBeBrokenOff }
-            return isBusy ? [] : [.record(.halted(reason: stopping ?? ""))]
+            return isBusy ? [] : [halt]
         }
         let late = overdue(in: wave).filter { if case .record(.nodeFailed) = $0 { true } else { false } }
         let effects = wave.nodes.flatMap { turn(of: $0, on: course, &look) } + late
         if !effects.isEmpty { return effects + [wakeUp(for: wave)] }
         let busy = wave.nodes.contains { isBusy($0, on: course) } || inFlight.contains { !$0.mayBeBrokenOff }
-        return busy ? [wakeUp(for: wave)] : [.record(.halted(reason: stopping ?? ""))]
+        return busy ? [wakeUp(for: wave)] : [halt]
     }
 
     /// Its gates have not opened, and are not waited for any more.

@@ -26,6 +26,8 @@ package struct Rollout: Sendable {
     var marksAreCertain = true
     /// Why nothing new starts any more.
     package internal(set) var stopping: String?
+    /// True if the cause in `stopping` is a request to stop, and no failure.
+    package internal(set) var stopsOnRequest = false
     /// Nodes at work come to a stop after their present step.
     package internal(set) var isHurried = false
     /// The campaign is being given up.

@@ -175,6 +175,7 @@ extension Effect {
         .perform(node: node, step: step, rebootedFrom: nil)
     }
     static func halt(_ reason: String) -> Effect { .record(.halted(reason: reason)) }
+    static let haltOnRequest = Effect.record(.halted(reason: "interrupted", code: .interrupted))
 }
 
 extension [Effect] {

@@ -47,6 +47,19 @@ struct ReasonCodeTests {
         #expect(machine.rollout.isDoneForNow == isPlanned)
     }
 
+    @Test func `a failure whose text is that of an interruption is no request to stop`() {
+        var failed = Machine([["a"], ["b"]])
+        failed.replay([.drifted(reason: "interrupted"), .interrupted])
+        #expect(!failed.rollout.stopsOnRequest)
+        var paused = Machine([["a"], ["b"]])
+        paused.replay([.interrupted, .drifted(reason: "a is gone")])
+        #expect(paused.rollout.stopsOnRequest)
+        paused.replay([.halted(reason: "interrupted", code: nil)])
+        #expect(paused.rollout.haltCode == .interrupted)
+        paused.replay([.resumed])
+        #expect(!paused.rollout.stopsOnRequest)
+    }
+
     @Test func `the journal stores the codes by these names`() throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = .sortedKeys

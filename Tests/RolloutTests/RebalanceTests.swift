@@ -47,7 +47,7 @@ struct RebalanceTests {
     @Test func `a stop during a move ends the run, and a resumed one waits for the same successor`() throws {
         var machine = try moving()
         #expect(machine.record(.interrupted).isEmpty, "the eviction is on its way")
-        #expect(machine.record(.evicted("1")) == [.halt("interrupted")])
+        #expect(machine.record(.evicted("1")) == [.haltOnRequest])
         machine.record(.halted(reason: "interrupted"))
         machine.pods[0] = .named("3", on: "b", ready: false)
         machine.look()

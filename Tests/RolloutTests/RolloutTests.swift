@@ -62,7 +62,7 @@ struct RolloutTests {
     @Test func `an interrupted run gives back the nodes whose service has not begun`() {
         var machine = Machine(pods: .web(on: "a", "b")).begun([.cordoned(node: "a"), .evicted("p")])
         #expect(machine.record(.interrupted) == [.uncordon(node: "a")])
-        #expect(machine.record(.uncordoned(node: "a")) == [.halt("interrupted")])
+        #expect(machine.record(.uncordoned(node: "a")) == [.haltOnRequest])
         #expect(machine.rollout.cordonedNodes.isEmpty)
     }
 

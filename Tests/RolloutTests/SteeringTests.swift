@@ -28,7 +28,7 @@ struct SteeringTests {
         machine.look()
         machine.record(written, marked("b", "c"), .admitted(0), .interrupted, .cordoned(node: "a"))
         #expect(machine.record(.uncordoned(node: "a")) == [.steer(nodes: [], mark: [], unmark: ["b", "c"])])
-        #expect(machine.record(marked()) == [.halt("interrupted")])
+        #expect(machine.record(marked()) == [.haltOnRequest])
     }
 
     @Test(arguments: [false, true])

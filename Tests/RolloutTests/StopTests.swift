@@ -16,13 +16,13 @@ struct StopTests {
     @Test func `a run that is told to stop gives no node back before its gate has opened`() {
         var machine = served(.interrupted)
         #expect(machine.record(.verified(node: "a")) == [knock])
-        #expect(machine.record(closed) == [.halt("interrupted")])
+        #expect(machine.record(closed) == [.haltOnRequest])
         #expect(machine.rollout.cordonedNodes == ["a"])
     }
 
     @Test func `a run that is hurried leaves such a node for later`() {
         var machine = served(.interrupted, .hurried)
-        #expect(machine.record(.verified(node: "a")) == [.halt("interrupted")])
+        #expect(machine.record(.verified(node: "a")) == [.haltOnRequest])
     }
 
     @Test func `an abort asks the gate again, and leaves the node out where it stays closed`() {
@@ -37,7 +37,7 @@ struct StopTests {
     @Test func `a node that could not be given back before its service still gets it`() {
         var machine = Machine().begun()
         #expect(machine.record(.interrupted, .cordoned(node: "a")) == [.uncordon(node: "a")])
-        #expect(machine.record(.failed(.returning, "may not be uncordoned")) == [.halt("interrupted")])
+        #expect(machine.record(.failed(.returning, "may not be uncordoned")) == [.haltOnRequest])
         #expect(machine.record(.halted(reason: "interrupted"), .resumed) == [.prove(wave: 1)])
         #expect(machine.admit(1) == [.cordon(node: "a")])
     }
@@ -61,7 +61,7 @@ struct StopTests {
     @Test func `a run that is resumed is not given up any more`() {
         var machine = Machine([["a"], ["b"]]).begun(.served())
         machine.record(.waveFinished(wave: 1), .aborting(by: "kim"), .halted(reason: "a is not back"), .resumed)
-        #expect(machine.record(.interrupted) == [.halt("interrupted")])
+        #expect(machine.record(.interrupted) == [.haltOnRequest])
     }
 
     @Test func `nodes that were drained ahead are not all serviced at once after a crash`() {

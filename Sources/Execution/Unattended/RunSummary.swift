@@ -54,9 +54,6 @@ extension RunSummary {
     /// A service that is stopped with its whole process group signals its run a moment after the run has got the same signal.
     private static let sameStop: Duration = .seconds(5)
 
-    /// The reason of a run's halt if a request to stop is its only cause.
-    private static let interruption = "interrupted"
-
     /// - Parameters:
     ///   - rollout: the state after `events`.
     ///   - isAtWork: a process has the run's lock or lease.
@@ -140,9 +137,9 @@ extension RunSummary {
             return "\(name): \(node.failure?.reason ?? "failed")"
         }
         if let gate = rollout.brokenGate { return gate }
-        if let cause = rollout.stopping, cause != interruption { return cause }
+        if let cause = rollout.stopping, !rollout.stopsOnRequest { return cause }
         guard let halt = process.halt, halt.code ?? HaltCode(legacyReason: halt.reason) == .other else { return nil }
-        return halt.reason == interruption ? nil : halt.reason
+        return halt.reason
     }
 }
 

@@ -8,7 +8,7 @@ import Testing
 struct RunSummaryTests {
     private static let takenUp = Event.takenUp(by: RunHand(who: "ana", process: 1, release: "", plan: "", steps: []))
     private static let admitted = Event.waveAdmitted(wave: 1, healthy: [])
-    private static let halt: [Event] = [.interrupted, .halted(reason: "interrupted")]
+    private static let halt: [Event] = [.interrupted, .halted(reason: "interrupted", code: .interrupted)]
     private static let byService = Event.stopRequested(by: .service, who: nil)
     private static let byPerson = Event.stopRequested(by: .person, who: "ana")
     private static let bySignal = Event.stopRequested(by: .signal, who: nil)
