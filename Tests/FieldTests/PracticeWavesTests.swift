@@ -14,14 +14,10 @@ struct PracticeWavesTests {
         for seed in 0..<Thoroughness.cases(4, of: 25) {
             var practice = PracticeWaves(seed: UInt64(1 + block + seed * Self.blocks))
             while let wave = try practice.nextWave() {
-                for move in wave.moves {
-                    let pending = practice.pods(on: nil)
+                // A node is uncordoned only after its drain, so the pods that wait for it start last.
+                for move in wave.moves.filter({ $0.to != $0.from }) + wave.moves.filter({ $0.to == $0.from }) {
                     let place = practice.carryOut(move, of: wave)
-                    // A pod that was Pending before may take the place of one that waits for its node; the plan warns of that.
-                    let isRobbed =
-                        place == nil && move.to == move.from && practice.warnsOfPendingPods
-                        && !pending.isDisjoint(with: practice.pods(on: move.to))
-                    #expect(place == move.to || isRobbed, "seed \(practice.seed): \(move)")
+                    #expect(place == move.to, "seed \(practice.seed): \(move)")
                     moves += 1
                 }
                 practice.finish(wave)
@@ -38,8 +34,6 @@ private struct PracticeWaves {
     private var cluster: PracticeCluster
     private var random: SeededGenerator
     private var remaining: Set<String>
-    /// Of the latest plan.
-    private(set) var warnsOfPendingPods = false
 
     private static let driver = "disk.csi.example"
 
@@ -116,7 +110,6 @@ private struct PracticeWaves {
         let campaign = Campaign(purpose: .service, nodeNames: remaining.sorted())
         let plan = try situation.plan(campaign, Policy(maxOut: .count(1 + below(2))))
         #expect(try situation.claims(against: plan).isEmpty, "seed \(seed)")
-        warnsOfPendingPods = plan.findings.contains { $0.rule == .pendingPods }
         return plan.waves.first
     }
 
@@ -130,11 +123,6 @@ private struct PracticeWaves {
         cluster.settle()
         let pods = cluster.objects(.pod).filter { $0.key.name.hasPrefix(app + "-") }
         return pods.count == 1 ? pods[0].object["spec", "nodeName"]?.string : nil
-    }
-
-    /// The names of the pods on a node; for nil, of those that are Pending.
-    func pods(on node: String?) -> Set<String> {
-        Set(cluster.objects(.pod).filter { $0.object["spec", "nodeName"]?.string == node }.map(\.key.name))
     }
 
     mutating func finish(_ wave: Wave) {

@@ -14,6 +14,7 @@ final class IndexedCluster: Sendable {
     /// The same of the node on which it stands at first.
     let held: AmountTable
     let standing: InitialPlacement
+    let podsPendingForCapacity: [Int]
     /// By node: the scheduler may place pods there.
     let isOpen: [Bool]
     let controlPlane: ControlPlane
@@ -76,6 +77,12 @@ final class IndexedCluster: Sendable {
         acceptsAbsences = fate.contains(.mayWaitForNode)
         held = demands.held.map { AmountTable($0, names: names) } ?? requests
         standing = InitialPlacement(cluster, nodeIndex, held, relations)
+        podsPendingForCapacity = standing.podsPendingForCapacity(
+            in: cluster,
+            filters: places,
+            requests: requests,
+            capacity: capacity
+        )
         leading = Self.leading(cluster, standing.home)
     }
 

@@ -20,7 +20,11 @@ extension WaveState {
     /// Its controller may make it larger than it was, and others may wait for the same node.
     private func hasRoomToReturn(_ pod: Int) -> Bool {
         let node = at[pod]
-        return indexed.canEverHold(node, podsOnNode[node].filter { target[$0] == node } + [pod])
+        let waiting = podsOnNode[node].filter { target[$0] == node } + [pod]
+        // A waiver accepts the risk that a Pending pod comes first.
+        let unwaived = waiting.filter { indexed.fate[$0] == .moves }
+        let pending = Set(unwaived.flatMap { indexed.pendingPods(aheadOf: $0, on: node) })
+        return indexed.canEverHold(node, waiting + pending)
     }
 
     /// Whether the budgets bear that pods are away as long as their nodes.
@@ -165,7 +169,8 @@ extension IndexedCluster {
     /// - Parameter isUncordoned: as if somebody else's cordon were gone.
     func mayWaitForNode(_ pod: Int, for node: Int, isUncordoned: Bool = false) -> Bool {
         letsPodsWait && cluster.pods[pod].mayWaitForNode && !soleNodeWebhookPods.contains(cluster.pods[pod].id)
-            && places.misschedulingNode(for: pod) == nil && canEverHold(node, pod)
+            && places.misschedulingNode(for: pod) == nil
+            && canEverHold(node, pendingPods(aheadOf: pod, on: node) + [pod])
             && places.admits(pod, onReturnOf: cluster.nodes[node], isUncordoned: isUncordoned)
     }
 
