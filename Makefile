@@ -12,23 +12,25 @@ READERS := chromium prometheus fonts-dejavu-core fonts-nanum tmux
 # Tests with real servers and whole processes, which live in real time.
 TIMED := SSHTests 'Processes/R' 'Processes/[S-Z]' NodeAccessTests 'Processes/[A-J]' \
   'EvenkeelCommandsTests\.(?!Processes)' 'Processes/[K-Q]'
-# Random cases that take minutes; `make test` plays a share of them, `make soak` also those of reports and the practice scheduler.
-THOROUGH := 'ExecutionTests|LiveClusterTests|ECSTests' 'Planner(Rule|Property)Tests|PrimaryTests|FuzzTests' VirtualCampaignTests \
-  'NodeAccessTests|DocumentedCommandTests|SSHTests.(LikeSSH|PublicKey|Fault)Tests|ReliabilityTests|PlannedOutageTests|WatchingTests' \
-  SimulatedYearTests \
-  'PeriodBorderTests|Processes/(AgentKill|ECSRun|Drain|Kill|Disk|Operations|WayBackRun|OthersAtWorkRun|SameWay|Stage|Run|Secret|TakeOverRun|ThroughNode)Tests' \
-  'EvenkeelCommandsTests.(BadInput|Demo|PageCommand)Tests|KubernetesTests.(TakenSnapshot|SnapshotForm|LivePicture)Tests'
+# All tests, in parts that run side by side. The part `-` has every test that no other part has.
+PARTS := $(TIMED) 'ExecutionTests|ReportingTests' - 'ContractTests|PracticeTests' PlanningTests
+# `make test` plays a share of the random cases. `make thorough` plays all of them, except in these suites: `make soak` does that.
+LONGEST := LedgerTests|PracticeWavesTests|PlannerBruteForceTests|CampaignHopTests
+# Suites that need a browser, Prometheus, moto or tmux.
+WITH_PROGRAMS := BrowserTests|PromtoolTests|ScrapeTests|MotoTests|TerminalTests
+# Unlike `swift test`, it fails if a pattern matches no test.
+RUN_TESTS := $(CURDIR)/scripts/run-tests.sh
 SOURCES := Package.swift Sources Tests
 # The scripts that `make lint` checks.
-SHELL_SCRIPTS := .ci/run Tests/Lab/kubernetes-programs.sh $(wildcard Tests/Lab/kubeadm/*.sh) $(wildcard playbooks/library/*.sh)
+SHELL_SCRIPTS := .ci/run $(wildcard scripts/*.sh) Tests/Lab/kubernetes-programs.sh $(wildcard Tests/Lab/kubeadm/*.sh) $(wildcard playbooks/library/*.sh)
 PYTHON_SCRIPTS := Tests/Lab/parts/simulated-kubelet.py $(wildcard Tests/Lab/kubeadm/*.py)
 # What a release holds itself instead of asking the machine for it; the linker takes an archive where it sees no more.
 ARCHIVES := ssh2 sqlite3 ssl crypto z stdc++
 
-.PHONY: help setup build demo test smoke e2e conformance deflake mutations soak bench release packages format lint
+.PHONY: help setup build demo test thorough compatibility smoke e2e conformance deflake mutations soak bench release packages format lint
 
 help: ## Show this list
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup: ## Install the Debian packages that building and testing need
 	@Tests/Lab/debian-packages.sh $(PACKAGES)
@@ -48,7 +50,22 @@ demo: setup ## Upgrade a simulated cluster and show the report
 test: setup ## Run the unit and integration tests
 	@Tests/Lab/debian-packages.sh $(TEST_PACKAGES)
 	swift build --build-tests
-	Tests/Lab/side-by-side.sh 1 $(TIMED) 'ExecutionTests|ReportingTests' - 'ContractTests|PracticeTests' PlanningTests
+	Tests/Lab/side-by-side.sh 1 $(PARTS)
+
+thorough: setup ## Run the tests with all random cases, and those marked `.thorough`
+	@Tests/Lab/debian-packages.sh $(TEST_PACKAGES)
+	swift build --build-tests
+	EVENKEEL_THOROUGH=1 SKIP='$(LONGEST)' timeout 3600 Tests/Lab/side-by-side.sh 1 $(PARTS)
+
+# The commits of earlier releases.
+RELEASES ?= $(notdir $(wildcard Tests/Released/*))
+compatibility: setup ## Build earlier releases from the Git history, kill their runs, and finish these with the present program
+	@Tests/Lab/debian-packages.sh git:git
+	swift build --build-tests
+	for release in $(RELEASES); do \
+	  program=$$(scripts/build-release.sh $$release) && \
+	  EVENKEEL_EARLIER=$$program $(RUN_TESTS) --filter EarlierReleaseTests || exit; \
+	done
 
 # How often.
 ROUNDS ?= 10
@@ -72,16 +89,16 @@ conformance: setup ## Run many random cases, and the real components: Kubernetes
 	swift build --build-tests
 	for version in $(KUBERNETES); do \
 	  lab="Tests/Lab/control-plane.sh run --kubernetes $$version"; \
-	  timeout 600 $$lab --nodes 8 -- swift test --skip-build --filter ContractTests --skip "LedgerTests|VirtualCampaignTests" && \
-	  timeout 1800 $$lab --nodes 8 --workloads Tests/Lab/workloads.json -- swift test --skip-build --filter ConformanceTests && \
-	  timeout 300 $$lab --nodes 4 --members 3 -- swift test --skip-build --filter Conformance/QuorumTests && \
+	  timeout 600 $$lab --nodes 8 -- $(RUN_TESTS) --filter ContractTests --skip "LedgerTests|VirtualCampaignTests" && \
+	  timeout 1800 $$lab --nodes 8 --workloads Tests/Lab/workloads.json -- $(RUN_TESTS) --filter ConformanceTests && \
+	  timeout 300 $$lab --nodes 4 --members 3 -- $(RUN_TESTS) --filter Conformance/QuorumTests && \
 	  { [ "$$(id -u)" != 0 ] || \
 	    timeout 400 $$lab --nodes 4 -- $(CURDIR)/Tests/Lab/closed-site.sh $(CURDIR)/.build/debug/evenkeel; } || exit; \
 	done
-	EVENKEEL_THOROUGH=1 timeout 2400 Tests/Lab/side-by-side.sh 1 $(THOROUGH)
-	EVENKEEL_PROGRAMS=1 timeout 600 swift test --skip-build --no-parallel --filter "BrowserTests|PromtoolTests|ScrapeTests|MotoTests|TerminalTests"
+	$(MAKE) thorough compatibility
+	EVENKEEL_PROGRAMS=1 timeout 600 $(RUN_TESTS) --no-parallel --filter '$(WITH_PROGRAMS)'
 	@# Engines need root.
-	[ "$$(id -u)" != 0 ] || Tests/Lab/swarm.sh run -- swift test --skip-build --filter RealSwarmTests
+	[ "$$(id -u)" != 0 ] || Tests/Lab/swarm.sh run -- $(RUN_TESTS) --filter RealSwarmTests
 	[ "$$(id -u)" != 0 ] || Tests/Lab/swarm.sh run --workers 3 -- \
 	  $(CURDIR)/Tests/Lab/swarm-campaign.sh $(CURDIR)/.build/debug/evenkeel 30
 	[ "$$(id -u)" != 0 ] || Tests/Lab/swarm.sh run -- \
@@ -101,7 +118,7 @@ smoke: setup ## Run the demo, a campaign on a real Kubernetes control plane, and
 	    $(CURDIR)/Tests/Lab/compose-campaign.sh $(CURDIR)/.build/debug/evenkeel 3; \
 	fi; } & \
 	timeout 900 Tests/Lab/control-plane.sh run --nodes 8 --workloads Tests/Lab/workloads.json -- \
-	  swift test --skip-build --filter "Conformance/(CampaignTests|KillTests|ColleagueTests)" && wait $$!
+	  $(RUN_TESTS) --filter "Conformance/CampaignTests|Conformance/KillTests|Conformance/ColleagueTests" && wait $$!
 
 # Which cases of Tests/Lab/kubeadm/cases.py; all of them where none is named.
 CASES ?=
@@ -117,14 +134,14 @@ EVENKEEL_SEED ?= 100
 soak: setup ## Long runs by hand: EVENKEEL_SOAK=20 runs that are killed, EVENKEEL_CAMPAIGNS=30 real campaigns, kubectl beside
 	@Tests/Lab/debian-packages.sh $(LAB_PACKAGES) kubernetes-client:kubectl
 	swift build --build-tests
-	EVENKEEL_SOAK=$(EVENKEEL_SOAK) swift test --skip-build --no-parallel --filter "EvenkeelCommandsTests.*DrainComparisonTests"
+	EVENKEEL_SOAK=$(EVENKEEL_SOAK) $(RUN_TESTS) --no-parallel --filter "EvenkeelCommandsTests.*DrainComparisonTests"
 	EVENKEEL_SOAK=$(EVENKEEL_SOAK) EVENKEEL_CAMPAIGNS=$(EVENKEEL_CAMPAIGNS) EVENKEEL_SEED=$(EVENKEEL_SEED) \
 	  Tests/Lab/control-plane.sh run --nodes 8 --workloads Tests/Lab/workloads.json -- \
-	  swift test --skip-build --filter "ConformanceTests.*(RandomCampaignTests|DrainComparisonTests)"
-	EVENKEEL_SOAK=$(EVENKEEL_SOAK) swift test --skip-build --filter "SoakTests|ChaosTests|ForetoldTimesTests"
-	EVENKEEL_THOROUGH=1 swift test --skip-build --filter "LedgerTests|PracticeWavesTests|PlannerBruteForceTests|CampaignHopTests"
+	  $(RUN_TESTS) --filter "Conformance/RandomCampaignTests|Conformance/DrainComparisonTests|Conformance/WitnessTests"
+	EVENKEEL_SOAK=$(EVENKEEL_SOAK) $(RUN_TESTS) --filter "SoakTests|ChaosTests|ForetoldTimesTests"
+	EVENKEEL_THOROUGH=1 $(RUN_TESTS) --filter '$(LONGEST)'
 	EVENKEEL_SOAK=$(EVENKEEL_SOAK) timeout 7200 Tests/Lab/control-plane.sh run --nodes 8 \
-	  --workloads Tests/Lab/workloads.json -- swift test --skip-build --filter "Conformance/KillTests"
+	  --workloads Tests/Lab/workloads.json -- $(RUN_TESTS) --filter "Conformance/KillTests"
 
 # Which section, with its arguments; all of them where none is named.
 SECTION ?=

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Tells whether the tests find faults:  mutations.py [NUMBER…]
+"""mutations.py [NUMBER…]: checks that the tests detect each mutation of mutations.txt.
 
-All faults of mutations.txt are compiled into one copy of the project, each behind a switch, so that one build serves them all.
-For each fault the tests of its row run, and if these pass, all that `make test` runs. It fails if a fault survives.
+All mutations are compiled into one copy of the project, each behind a switch, so that one build is enough.
+For each mutation, the tests of its row run first. If they pass, the other tests run. Fails if a mutation survives.
 """
 import os
 import re
@@ -13,10 +13,10 @@ from pathlib import Path
 
 PROJECT = Path(__file__).resolve().parents[2]
 COPY = PROJECT / ".build-mutations"
-# A file and no variable, as tests start the program with an environment of their own.
+# This file selects the active mutation. An environment variable would not reach the programs that tests start.
 SWITCH = COPY / ".build" / "mutation"
-# Seconds without a word after which tests count as hanging.
-SILENCE = 180
+# The tests count as hanging after this many seconds without output.
+HANG_TIMEOUT = 180
 READER = """
 private let mutation: Int32 = {
     guard let file = fopen("%s", "r") else { return 0 }
@@ -26,13 +26,13 @@ private let mutation: Int32 = {
 """
 
 
-def rows():
+def rows() -> dict[int, list[str]]:
     lines = (PROJECT / "Tests/Lab/mutations.txt").read_text().splitlines()
     return dict(enumerate((line.split(" ¦ ") for line in lines if not line.startswith("#")), start=1))
 
 
-def mutated(name, text):
-    """The file's text with its faults, if it has any."""
+def mutated(name: str, text: bytes) -> bytes:
+    """Returns the file's text with its mutations, if it has any."""
     own = {number: row for number, row in rows().items() if name == "Sources/" + row[1]}
     if not own:
         return text
@@ -43,7 +43,7 @@ def mutated(name, text):
     return (imports + source + READER % SWITCH).encode()
 
 
-def build():
+def build() -> None:
     """Writes only what has changed, so that a second build is short."""
     listed = subprocess.check_output(["git", "ls-files", "--cached", "--others", "--exclude-standard"], cwd=PROJECT, text=True)
     names = {name for name in listed.splitlines() if (PROJECT / name).is_file()}
@@ -59,16 +59,20 @@ def build():
     subprocess.run(["swift", "build", "--build-tests"], cwd=COPY, check=True)
 
 
-def first_failure(*choice):
-    """The first test that fails, or None. ArchitectureTests would find the switches, and not the fault."""
-    program = [COPY / ".build/debug/evenkeelPackageTests.xctest", "--testing-library", "swift-testing", "--no-parallel"]
-    command = [*program, "--skip", r"^(Architecture|Conformance)Tests\.", *choice]
-    output = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True, "errors": "replace"}
-    with subprocess.Popen(command, cwd=COPY, start_new_session=True, **output) as tests:
+def first_failure(*choice: str) -> str | None:
+    """The first test that fails, or None. Skips ArchitectureTests, which would fail because of the switches."""
+    program = [str(COPY / "scripts/run-tests.sh"), "--no-parallel"]
+    command = [*program, "--skip", r"^ArchitectureTests\.|^ConformanceTests\.", *choice]
+    with subprocess.Popen(
+        command, cwd=COPY, start_new_session=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace"
+    ) as tests:
+        assert tests.stdout is not None
         signal.signal(signal.SIGALRM, lambda *_: os.killpg(tests.pid, signal.SIGKILL))
         try:
             for line in tests.stdout:
-                signal.alarm(SILENCE)
+                signal.alarm(HANG_TIMEOUT)
+                if line.endswith(" matches no test\n"):
+                    sys.exit(line.strip())
                 if found := re.search(r'Test (".*?") (recorded an issue|failed after)', line):
                     os.killpg(tests.pid, signal.SIGKILL)
                     return found[1]
@@ -77,7 +81,7 @@ def first_failure(*choice):
             signal.alarm(0)
 
 
-def survives(number, first, file):
+def survives(number: int, first: str, file: str) -> bool:
     SWITCH.write_bytes(bytes([number]))
     finder = first_failure("--filter", first) or first_failure("--skip", first)
     SWITCH.unlink()

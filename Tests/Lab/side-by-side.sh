@@ -3,7 +3,8 @@
 #
 # A part is a pattern for `swift test --filter`, or `-` for the tests that no other part has; name the longest first. Within a part
 # one test runs after another, and few parts run at once: so each test takes hardly longer than by itself, and no program
-# inherits what another test has open. SLOWEST=20 names the twenty tests that took longest.
+# inherits what another test has open. SLOWEST=20 names the twenty tests that took longest. SKIP=PATTERN leaves tests out
+# of every part.
 #
 # It starts the built tests themselves, as `swift test` would: two of that would wait for each other.
 set -euo pipefail
@@ -11,7 +12,6 @@ set -euo pipefail
 rounds=$1
 shift
 parts=("$@")
-tests=$(swift build --show-bin-path)/evenkeelPackageTests.xctest
 logs=$(mktemp -d)
 # Some wait where others work.
 most=$((2 * $(nproc) + 1))
@@ -24,7 +24,8 @@ run() {
         choice=(--skip ConformanceTests)
         for part in "${parts[@]}"; do [ "$part" = - ] || choice+=(--skip "$part"); done
     fi
-    "$tests" --testing-library swift-testing --no-parallel "${choice[@]}"
+    [ -z "${SKIP:-}" ] || choice+=(--skip "$SKIP")
+    scripts/run-tests.sh --no-parallel "${choice[@]}"
 }
 
 for round in $(seq "$rounds"); do

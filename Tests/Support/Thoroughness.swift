@@ -1,7 +1,7 @@
 import Foundation
 package import Testing
 
-/// How many random cases a test plays: a share of them after each change, all of them in `make conformance` and `make soak`.
+/// How many random cases a test plays: a share of them after each change, all of them in `make thorough` and `make soak`.
 package enum Thoroughness {
     /// `EVENKEEL_THOROUGH=1` asks for all.
     package static let isWanted = ProcessInfo.processInfo.environment["EVENKEEL_THOROUGH"] == "1"
@@ -20,6 +20,6 @@ package enum Thoroughness {
 }
 
 extension Trait where Self == ConditionTrait {
-    /// What takes long and hardly ever fails by itself: left to `make conformance`.
-    package static var thorough: Self { .enabled(if: Thoroughness.isWanted, "make conformance plays it") }
+    /// What takes long and hardly ever fails by itself: left to `make thorough`.
+    package static var thorough: Self { .enabled(if: Thoroughness.isWanted, "make thorough plays it") }
 }
