@@ -1,21 +1,20 @@
 #!/usr/bin/env bash
-# Runs parts of the tests as processes side by side:  side-by-side.sh ROUNDS PART…
+# side-by-side.sh ROUNDS PART…: runs parts of the test suite as parallel processes.
 #
-# A part is a pattern for `swift test --filter`, or `-` for the tests that no other part has; name the longest first. Within a part
-# one test runs after another, and few parts run at once: so each test takes hardly longer than by itself, and no program
-# inherits what another test has open. SLOWEST=20 names the twenty tests that took longest. SKIP=PATTERN leaves tests out
-# of every part.
+# A part is a pattern for `swift test --filter`, or `-` for all remaining tests. List the slowest part first.
+# The tests of one part run serially, so they do not slow each other down or leak file descriptors to child processes.
+# SLOWEST=20 lists the 20 slowest tests. SKIP=PATTERN excludes tests from every part.
 #
-# It starts the built tests themselves, as `swift test` would: two of that would wait for each other.
+# The script does not use `swift test`, because its build lock would make the parts wait for each other.
 set -euo pipefail
 
 rounds=$1
 shift
 parts=("$@")
 logs=$(mktemp -d)
-# Some wait where others work.
-most=$((2 * $(nproc) + 1))
-# The tests' servers end with them.
+# Run more parts than there are cores, because many tests mostly wait.
+max_jobs=$((2 * $(nproc) + 1))
+# Killing the test processes also stops the servers that they have started.
 trap 'kill $(jobs -p) 2>/dev/null || true; rm -rf "$logs"' EXIT
 
 run() {
@@ -30,7 +29,7 @@ run() {
 
 for round in $(seq "$rounds"); do
     for index in "${!parts[@]}"; do
-        while [ "$(jobs -rp | wc -l)" -ge "$most" ]; do wait -n || true; done
+        while [ "$(jobs -rp | wc -l)" -ge "$max_jobs" ]; do wait -n || true; done
         { run "${parts[index]}" >"$logs/$index" 2>&1 && touch "$logs/$index.passed"; } &
     done
     wait
@@ -47,7 +46,7 @@ for round in $(seq "$rounds"); do
         fi
     done
     [ -z "${SLOWEST:-}" ] || cat "$logs"/* | grep -a 'Test .* after .* seconds' | grep -av 'Test run with' |
-        sed -E 's/.*Test (.*) (passed|failed) after ([0-9.]+) seconds.*/\3 \1/' | sort -rn | awk -v most="$SLOWEST" "NR <= most"
+        sed -E 's/.*Test (.*) (passed|failed) after ([0-9.]+) seconds.*/\3 \1/' | sort -rn | awk -v count="$SLOWEST" "NR <= count"
     [ "$rounds" = 1 ] || echo "round $round of $rounds: ${failed:+not }well"
     [ -z "$failed" ] || exit 1
 done
