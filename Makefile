@@ -21,9 +21,10 @@ WITH_PROGRAMS := BrowserTests|PromtoolTests|ScrapeTests|MotoTests|TerminalTests
 # Unlike `swift test`, this script fails if a pattern matches no test.
 RUN_TESTS := $(CURDIR)/scripts/run-tests.sh
 SOURCES := Package.swift Sources Tests
-# The scripts that `make lint` checks.
-SHELL_SCRIPTS := .ci/run $(wildcard scripts/*.sh) Tests/Lab/kubernetes-programs.sh $(wildcard Tests/Lab/kubeadm/*.sh) $(wildcard playbooks/library/*.sh)
-PYTHON_SCRIPTS := Tests/Lab/parts/simulated-kubelet.py $(wildcard Tests/Lab/kubeadm/*.py)
+# `make lint` finds the scripts by their extension or their shebang line.
+FOR_EACH_FILE := find . \( -name '.build*' -o -name .git -o -path ./dist -o -path ./Tests/Released \) -prune -o -type f -exec
+SHELL_SCRIPTS = $(shell $(FOR_EACH_FILE) awk 'FILENAME ~ /\.sh$$/ || /^\043!.*[\/ ](ba|da)?sh( |$$)/ { print FILENAME } { nextfile }' {} +)
+PYTHON_SCRIPTS = $(shell $(FOR_EACH_FILE) awk 'FILENAME ~ /\.py$$/ || /^\043!.*python/ { print FILENAME } { nextfile }' {} +)
 # The libraries that a release links statically. The linker gets a folder that has only their static archives.
 ARCHIVES := ssh2 sqlite3 ssl crypto z stdc++
 
