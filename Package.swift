@@ -232,7 +232,7 @@ let package = Package(
         tests(of: "ClusterModel"),
         tests(of: "Rollout", ["ClusterModel", "Planning"]),
         tests(of: "Execution", ["ClusterModel", "Planning", "Playbooks", "Ports", "Rollout", "Rehearsal"]),
-        tests(of: "History", ["ClusterModel", "Ports", "Reliability", "Rollout", grdb]),
+        tests(of: "History", ["ClusterModel", "Planning", "Ports", "Reliability", "Rollout", grdb]),
         tests(
             of: "Kubernetes",
             ["ClusterModel", "HTTP", "Ports", nioCore, nioHTTP1, nioPosix],

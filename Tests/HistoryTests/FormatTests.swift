@@ -5,17 +5,10 @@ import Testing
 /// The text that stands in state files already: what this release writes, every later one must read.
 struct FormatTests {
     @Test(arguments: zip(Examples.events, events))
-    func `an event keeps its form`(event: Event, text: String) throws { try expect(event, is: text) }
+    func `an event keeps its form`(event: Event, text: String) throws { try expect(event, isStoredAs: text) }
 
     @Test(arguments: zip(Examples.effects, effects))
-    func `an effect keeps its form`(effect: Effect, text: String) throws { try expect(effect, is: text) }
-
-    private func expect<Value: Codable & Equatable>(_ value: Value, is text: String) throws {
-        #expect(try JSONDecoder().decode(Value.self, from: Data(text.utf8)) == value)
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        #expect(String(decoding: try encoder.encode(value), as: UTF8.self) == text)
-    }
+    func `an effect keeps its form`(effect: Effect, text: String) throws { try expect(effect, isStoredAs: text) }
 
     private static let events = [
         #"{"waveAdmitted":{"healthy":[{"healthy":3,"workload":"Deployment shop/web"}],"wave":1}}"#,
@@ -79,4 +72,12 @@ struct FormatTests {
         #"{"conclude":{"_0":{"halted":{"reason":"w-2 failed"}}}}"#,
         #"{"probe":{"node":"w-1"}}"#,
     ]
+}
+
+/// Checks both directions: the value is written as `text`, and `text` is read as the value.
+func expect<Value: Codable & Equatable>(_ value: Value, isStoredAs text: String) throws {
+    #expect(try JSONDecoder().decode(Value.self, from: Data(text.utf8)) == value)
+    let encoder = JSONEncoder()
+    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    #expect(String(decoding: try encoder.encode(value), as: UTF8.self) == text)
 }

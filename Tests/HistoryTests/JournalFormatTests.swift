@@ -1,0 +1,239 @@
+import ClusterModel
+import FoundationEssentials
+import Planning
+import TestSupport
+import Testing
+
+@testable import Rollout
+
+/// The stored form of every event and effect, with every optional field filled. A new case does not compile without its JSON.
+struct JournalFormatTests {
+    @Test(arguments: events)
+    func `an event with all its fields keeps its form`(event: Event) throws {
+        try expect(event, isStoredAs: Self.json(of: event))
+    }
+
+    @Test(arguments: effects)
+    func `an effect with all its fields keeps its form`(effect: Effect) throws {
+        try expect(effect, isStoredAs: Self.json(of: effect))
+    }
+
+    @Test func `every case of an event and of an effect has a sample`() {
+        #expect(Set(Self.events.map(Self.json)).count == CompiledEnum(Event.self).caseCount)
+        #expect(Set(Self.effects.map(Self.json)).count == CompiledEnum(Effect.self).caseCount)
+    }
+
+    private static let (pod, web) = (Examples.pod, Examples.web)
+    private static let health = WorkloadHealth(workload: web, healthy: 3, waiting: 1)
+
+    private static var report: StepReport {
+        var report = StepReport(name: "kernel", outcome: .failed, attempts: 3, output: "out", failure: "exit 1")
+        (report.isUndone, report.bootID, report.machineID) = (true, "b", "m")
+        return report
+    }
+
+    private static var session: RunHand {
+        let steps = [StepList(nodes: ["w-1"], steps: ["kernel"])]
+        var session = RunHand(
+            who: "ops",
+            process: 7,
+            release: "0.1.0",
+            plan: "abc",
+            steps: steps,
+            inputs: ["A": "b"],
+            files: ["f": "def"]
+        )
+        session.terms = RunTerms(windows: ["daily"], followsSettings: true, maintenance: "os-patch", order: 3)
+        return session
+    }
+
+    private static let events: [Event] = [
+        .waveAdmitted(wave: 2, healthy: [health]),
+        .replanned(reason: "why", waves: [PlannedWave(rounds: 2, nodes: ["w-1"], version: "v1.36.2", isCanary: true)]),
+        .joined(node: "w-1", healthy: [health]),
+        .prepared(node: "w-1", steps: [report]),
+        .measured(
+            node: "w-1",
+            fitness: NodeFitness(agents: [web], staticPods: [pod], devices: ["gpu": 2], drivers: ["csi"])
+        ),
+        .cordoned(node: "w-1"),
+        .evictionAdmitted(node: "w-1", pod: pod, uid: "u"),
+        .deletionAdmitted(node: "w-1", pod: pod, uid: "u", waiver: "w"),
+        .evictionRefused(node: "w-1", pod: pod, uid: "u", reason: "why", retryAt: Instant(milliseconds: 5000)),
+        .podGone(node: "w-1", pod: pod, uid: "u"),
+        .drained(node: "w-1"),
+        .rebooting(node: "w-1", step: 1, bootID: "b"),
+        .stepFinished(node: "w-1", step: 1, report: report),
+        .podStarted(node: "w-1", pod: pod),
+        .probeUnavailable(node: "w-1", reason: "why"),
+        .stepNotice(node: "w-1", step: "kernel", text: "note"),
+        .stepRetried(node: "w-1", step: "kernel", failedAttempt: 1, attempts: 3, reason: "why"),
+        .verified(node: "w-1"),
+        .uncordoned(node: "w-1"),
+        .foundOpen(node: "w-1"),
+        .recovered(node: "w-1"),
+        .retired(node: "w-1"),
+        .inherited(node: "w-1", heir: "w-9", gained: ["a=b"]),
+        .deleted(node: "w-1"),
+        .declaredOff(node: "w-1", proof: "fenced"),
+        .memberRemoved(node: "w-1", member: "8e9e"),
+        .evacuated(node: "w-1"),
+        .waveFinished(wave: 2),
+        .steering(nodes: ["w-1"]),
+        .steered(nodes: ["w-1"], trouble: "denied"),
+        .nodeFailed(node: "w-1", phase: .servicing, reason: "why"),
+        .nodeNotReady(node: "w-1", message: "no status", inMaintenance: true),
+        .nodeReadyAgain(node: "w-1"),
+        .skipWanted(node: "w-1", by: "ops"),
+        .interrupted,
+        .stopRequested(by: .person, who: "ops"),
+        .halted(reason: "why", code: .lastWave),
+        .resumed,
+        .finished,
+        .takenUp(by: session),
+        .held(reason: "why"),
+        .hurried,
+        .aborting(by: "ops"),
+        .undoing(node: "w-1", step: 1),
+        .undone(node: "w-1", step: 1, report: report),
+        .left(node: "w-1", reason: "why"),
+        .aborted,
+        .gateOpened(gate: "errors", place: .end),
+        .gateClosed(gate: "errors", place: .wave(2), reason: "why"),
+        .drifted(reason: "why"),
+        .skipped(node: "w-1", reason: "why", code: .atVersion),
+        .relocating(
+            Relocation(pod: pod, uid: "u", node: "w-1", workload: web, healthy: 3, onNode: 2),
+            Fullness(most: 90, least: 10)
+        ),
+        .relocated(pod: pod, hasLeft: true),
+        .rebalanced(Rebalance(pods: 4, before: Fullness(most: 90, least: 10), after: Fullness(most: 60, least: 40))),
+    ]
+
+    private static func json(of event: Event) -> String {
+        switch event {
+        case .waveAdmitted:
+            #"{"waveAdmitted":{"healthy":[{"healthy":3,"waiting":1,"workload":"Deployment shop/web"}],"#
+                + #""wave":2}}"#
+        case .replanned:
+            #"{"replanned":{"reason":"why","waves":[{"isCanary":true,"nodes":["w-1"],"rounds":2,"#
+                + #""version":"v1.36.2"}]}}"#
+        case .joined:
+            #"{"joined":{"healthy":[{"healthy":3,"waiting":1,"workload":"Deployment shop/web"}],"node":"w-1"}}"#
+        case .prepared:
+            #"{"prepared":{"node":"w-1","steps":[{"attempts":3,"bootID":"b","failure":"exit 1","#
+                + #""isUndone":true,"machineID":"m","name":"kernel","outcome":"failed","output":"out"}]}}"#
+        case .measured:
+            #"{"measured":{"fitness":{"agents":["Deployment shop/web"],"devices":{"gpu":2},"drivers":["csi"],"#
+                + #""staticPods":["shop/web-0"]},"node":"w-1"}}"#
+        case .cordoned: #"{"cordoned":{"node":"w-1"}}"#
+        case .evictionAdmitted: #"{"evictionAdmitted":{"node":"w-1","pod":"shop/web-0","uid":"u"}}"#
+        case .deletionAdmitted: #"{"deletionAdmitted":{"node":"w-1","pod":"shop/web-0","uid":"u","waiver":"w"}}"#
+        case .evictionRefused:
+            #"{"evictionRefused":{"node":"w-1","pod":"shop/web-0","reason":"why","retryAt":5000,"uid":"u"}}"#
+        case .podGone: #"{"podGone":{"node":"w-1","pod":"shop/web-0","uid":"u"}}"#
+        case .drained: #"{"drained":{"node":"w-1"}}"#
+        case .rebooting: #"{"rebooting":{"bootID":"b","node":"w-1","step":1}}"#
+        case .stepFinished:
+            #"{"stepFinished":{"node":"w-1","report":{"attempts":3,"bootID":"b","failure":"exit 1","#
+                + #""isUndone":true,"machineID":"m","name":"kernel","outcome":"failed","output":"out"},"step":1}}"#
+        case .podStarted: #"{"podStarted":{"node":"w-1","pod":"shop/web-0"}}"#
+        case .probeUnavailable: #"{"probeUnavailable":{"node":"w-1","reason":"why"}}"#
+        case .stepNotice: #"{"stepNotice":{"node":"w-1","step":"kernel","text":"note"}}"#
+        case .stepRetried:
+            #"{"stepRetried":{"attempts":3,"failedAttempt":1,"node":"w-1","reason":"why","step":"kernel"}}"#
+        case .verified: #"{"verified":{"node":"w-1"}}"#
+        case .uncordoned: #"{"uncordoned":{"node":"w-1"}}"#
+        case .foundOpen: #"{"foundOpen":{"node":"w-1"}}"#
+        case .recovered: #"{"recovered":{"node":"w-1"}}"#
+        case .retired: #"{"retired":{"node":"w-1"}}"#
+        case .inherited: #"{"inherited":{"gained":["a=b"],"heir":"w-9","node":"w-1"}}"#
+        case .deleted: #"{"deleted":{"node":"w-1"}}"#
+        case .declaredOff: #"{"declaredOff":{"node":"w-1","proof":"fenced"}}"#
+        case .memberRemoved: #"{"memberRemoved":{"member":"8e9e","node":"w-1"}}"#
+        case .evacuated: #"{"evacuated":{"node":"w-1"}}"#
+        case .waveFinished: #"{"waveFinished":{"wave":2}}"#
+        case .steering: #"{"steering":{"nodes":["w-1"]}}"#
+        case .steered: #"{"steered":{"nodes":["w-1"],"trouble":"denied"}}"#
+        case .nodeFailed: #"{"nodeFailed":{"node":"w-1","phase":"servicing","reason":"why"}}"#
+        case .nodeNotReady: #"{"nodeNotReady":{"inMaintenance":true,"message":"no status","node":"w-1"}}"#
+        case .nodeReadyAgain: #"{"nodeReadyAgain":{"node":"w-1"}}"#
+        case .skipWanted: #"{"skipWanted":{"by":"ops","node":"w-1"}}"#
+        case .interrupted: #"{"interrupted":{}}"#
+        case .stopRequested: #"{"stopRequested":{"by":"person","who":"ops"}}"#
+        case .halted: #"{"halted":{"code":"lastWave","reason":"why"}}"#
+        case .resumed: #"{"resumed":{}}"#
+        case .finished: #"{"finished":{}}"#
+        case .takenUp:
+            #"{"takenUp":{"by":{"files":{"f":"def"},"inputs":{"A":"b"},"plan":"abc","process":7,"#
+                + #""release":"0.1.0","steps":[{"nodes":["w-1"],"steps":["kernel"]}],"#
+                + #""terms":{"followsSettings":true,"maintenance":"os-patch","order":3,"windows":["daily"]},"#
+                + #""who":"ops"}}}"#
+        case .held: #"{"held":{"reason":"why"}}"#
+        case .hurried: #"{"hurried":{}}"#
+        case .aborting: #"{"aborting":{"by":"ops"}}"#
+        case .undoing: #"{"undoing":{"node":"w-1","step":1}}"#
+        case .undone:
+            #"{"undone":{"node":"w-1","report":{"attempts":3,"bootID":"b","failure":"exit 1","isUndone":true,"#
+                + #""machineID":"m","name":"kernel","outcome":"failed","output":"out"},"step":1}}"#
+        case .left: #"{"left":{"node":"w-1","reason":"why"}}"#
+        case .aborted: #"{"aborted":{}}"#
+        case .gateOpened: #"{"gateOpened":{"gate":"errors","place":{"end":{}}}}"#
+        case .gateClosed: #"{"gateClosed":{"gate":"errors","place":{"wave":{"_0":2}},"reason":"why"}}"#
+        case .drifted: #"{"drifted":{"reason":"why"}}"#
+        case .skipped: #"{"skipped":{"code":"atVersion","node":"w-1","reason":"why"}}"#
+        case .relocating:
+            #"{"relocating":{"_0":{"healthy":3,"node":"w-1","onNode":2,"pod":"shop/web-0","uid":"u","#
+                + #""workload":"Deployment shop/web"},"_1":{"least":10,"most":90}}}"#
+        case .relocated: #"{"relocated":{"hasLeft":true,"pod":"shop/web-0"}}"#
+        case .rebalanced:
+            #"{"rebalanced":{"_0":{"after":{"least":40,"most":60},"before":{"least":10,"most":90},"pods":4}}}"#
+        }
+    }
+
+    private static let effects: [Effect] = [
+        .prove(wave: 2),
+        .invite(nodes: ["w-1"], wave: 2),
+        .knock(gate: "errors", place: .node("w-1")),
+        .prepare(node: "w-1"),
+        .cordon(node: "w-1"),
+        .evict(node: "w-1", pod: pod, uid: "u"),
+        .delete(node: "w-1", pod: pod, uid: "u", waiver: "w"),
+        .perform(node: "w-1", step: 1, rebootedFrom: "b"),
+        .undo(node: "w-1", step: 1),
+        .probe(node: "w-1"),
+        .uncordon(node: "w-1"),
+        .inherit(node: "w-1", heir: "w-9"),
+        .evacuate(node: "w-1"),
+        .deleteNode(node: "w-1"),
+        .steer(nodes: ["w-1"], mark: ["w-2"], unmark: ["w-3"]),
+        .rebalance(mayMove: true),
+        .record(.resumed),
+        .wake(at: Instant(milliseconds: 5000)),
+        .conclude(.aborted),
+    ]
+
+    private static func json(of effect: Effect) -> String {
+        switch effect {
+        case .prove: #"{"prove":{"wave":2}}"#
+        case .invite: #"{"invite":{"nodes":["w-1"],"wave":2}}"#
+        case .knock: #"{"knock":{"gate":"errors","place":{"node":{"_0":"w-1"}}}}"#
+        case .prepare: #"{"prepare":{"node":"w-1"}}"#
+        case .cordon: #"{"cordon":{"node":"w-1"}}"#
+        case .evict: #"{"evict":{"node":"w-1","pod":"shop/web-0","uid":"u"}}"#
+        case .delete: #"{"delete":{"node":"w-1","pod":"shop/web-0","uid":"u","waiver":"w"}}"#
+        case .perform: #"{"perform":{"node":"w-1","rebootedFrom":"b","step":1}}"#
+        case .undo: #"{"undo":{"node":"w-1","step":1}}"#
+        case .probe: #"{"probe":{"node":"w-1"}}"#
+        case .uncordon: #"{"uncordon":{"node":"w-1"}}"#
+        case .inherit: #"{"inherit":{"heir":"w-9","node":"w-1"}}"#
+        case .evacuate: #"{"evacuate":{"node":"w-1"}}"#
+        case .deleteNode: #"{"deleteNode":{"node":"w-1"}}"#
+        case .steer: #"{"steer":{"mark":["w-2"],"nodes":["w-1"],"unmark":["w-3"]}}"#
+        case .rebalance: #"{"rebalance":{"mayMove":true}}"#
+        case .record: #"{"record":{"_0":{"resumed":{}}}}"#
+        case .wake: #"{"wake":{"at":5000}}"#
+        case .conclude: #"{"conclude":{"_0":{"aborted":{}}}}"#
+        }
+    }
+}
