@@ -36,13 +36,13 @@ extension SSHNodeShell: ImagePuller {
             outputLimit: 128,
             onOutput: { tail.append($0) }
         )
+        let lastLine = tail.text.split(whereSeparator: \.isNewline).last.map(String.init)
         switch result.exit {
         case .status(0): return .pulled
         case .status(Self.wasThere): return .wasThere
         case .status(Self.hasNoTool): return .hasNoTool
-        default:
-            let words = tail.text.split(whereSeparator: \.isNewline).last.map(String.init)
-            return .failed(reason: words ?? "\(result.exit)")
+        case .status(let code): return .failed(reason: lastLine ?? "exit status \(code)")
+        case .signal(let name): return .failed(reason: lastLine ?? "signal \(name)")
         }
     }
 }

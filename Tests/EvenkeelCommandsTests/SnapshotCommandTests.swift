@@ -38,6 +38,17 @@ struct SnapshotCommandTests {
         }
     }
 
+    @Test func `a note about the source is a sentence`() async throws {
+        try await SmallShop.with { scratch in
+            let pod =
+                #"{"kind":"Pod","apiVersion":"v1","metadata":{"namespace":"shop","name":"lost"},"#
+                + #""spec":{"nodeName":"gone"}}"#
+            try scratch.write(pod, to: "pod.json")
+            try await scratch.run("snapshot --snapshot shop.json --snapshot pod.json -o small.gz")
+                .says("note: pod shop/lost: its node gone is not in")
+        }
+    }
+
     /// Names by what stands for them.
     private static func names(in scratch: Scratch) -> [String: String] {
         let pairs = scratch.lines("names.tsv").map { $0.split(separator: "\t").map(String.init) }

@@ -21,7 +21,7 @@ package struct MaintenanceHooks: Sendable {
     ) {
         hooks = settings.hooks.enumerated().map { index, hook in
             let earlier = settings.hooks[..<index].count { $0.target == hook.target }
-            return ("\(PlanSource.digest(of: "\(hook.target)").prefix(12))-\(earlier)", hook)
+            return ("\(PlanSource.digest(of: hook.target.identity).prefix(12))-\(earlier)", hook)
         }
         delivery = HookDelivery(time: time, authorities: settings.ca, note: note)
         self.cluster = cluster
@@ -46,5 +46,15 @@ package struct MaintenanceHooks: Sendable {
         message.nodesDone = notice.outcome?.nodesDone
         message.nodesTotal = notice.outcome.map { $0.nodesDone + $0.nodesLeft }
         return await delivery.deliver(message, to: hook.settings)
+    }
+}
+
+extension HookSettings.Target {
+    /// Stored notices have the digest of this text, so it must never change.
+    fileprivate var identity: String {
+        switch self {
+        case .webhook(let url): "webhook(\(url.debugDescription))"
+        case .command(let command): "command(\(command.debugDescription))"
+        }
     }
 }

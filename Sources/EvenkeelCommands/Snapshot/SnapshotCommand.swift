@@ -74,7 +74,7 @@ struct SnapshotCommand: AsyncParsableCommand {
     }
 
     private func note(_ cluster: Cluster, _ stated: Version?, size: Int) {
-        for note in cluster.notes { Console.note("note: \(note)") }
+        for note in cluster.notes { Console.note("note: \(note.message)") }
         let version =
             (stated ?? cluster.knownServerVersion).map { "Kubernetes \($0)" } ?? "no version of the API server"
         Console.note(
