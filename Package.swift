@@ -74,6 +74,7 @@ let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package
 let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
 let grdb: Target.Dependency = .product(name: "GRDB", package: "GRDB.swift")
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
+let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
@@ -88,6 +89,7 @@ let package = Package(
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
+        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
         .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
@@ -110,8 +112,8 @@ let package = Package(
             embedded: builtInPlaybooks.map { "playbooks/\($0).yaml" }
                 + builtInLibrary.map { "playbooks/library/\($0).sh" }
         ),
-        room("Playbooks", ["BuiltInPlaybooks", "ClusterModel", yams]),
-        room("Ports", ["ClusterModel", "Playbooks", "Reliability", "Rollout"]),
+        room("Playbooks", ["BuiltInPlaybooks", "ClusterModel", logging, yams]),
+        room("Ports", ["ClusterModel", "Playbooks", "Reliability", "Rollout", logging]),
 
         // Adapters: one outside technology each.
         .systemLibrary(name: "CLibSSH2", pkgConfig: "libssh2", providers: [.apt(["libssh2-1-dev"])]),
@@ -120,8 +122,8 @@ let package = Package(
         .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
         .target(name: "CLastingCrypto", dependencies: ["CLibCrypto"]),
         room("LibCrypto", ["CLastingCrypto", "CLibCrypto"]),
-        room("HTTP", ["CLastingCrypto", "CLibCurl", systemPackage]),
-        room("SSH", ["CLibSSH2", "LibCrypto", deque, nioCore, nioPosix]),
+        room("HTTP", ["CLastingCrypto", "CLibCurl", logging, systemPackage]),
+        room("SSH", ["CLibSSH2", "LibCrypto", deque, logging, nioCore, nioPosix]),
 
         room("Terminal", ["ClusterModel", "Playbooks", "Ports", systemPackage, unixSignals]),
         room(

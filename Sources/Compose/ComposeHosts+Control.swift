@@ -24,7 +24,7 @@ extension ComposeHosts: Backend {
 
     package func snapshot() async throws -> Cluster {
         // A balancer that cannot be asked now says so when a host leaves.
-        let isKnown = (try? await isKnownToBalancer()) ?? true
+        let isKnown = await tryOrLog { try await isKnownToBalancer() } ?? true
         let remarks = isKnown ? [] : [SourceNote.remark(Self.strangeness, fix: Self.introduction, isWarning: true)]
         return ComposeReader(hosts: await look(), remarks: remarks, hasBalancer: balancer != nil).cluster()
     }
@@ -54,7 +54,7 @@ extension ComposeHosts: Backend {
     private func follow(_ link: HostLink) async {
         while !Task.isCancelled {
             let state = await look(at: link)
-            if fence.holder != nil { try? await bringHome(state, by: link) }
+            if fence.holder != nil { await tryOrLog { try await bringHome(state, by: link) } }
             try? await time.sleep(until: time.now + .seconds(1))
         }
     }
@@ -109,6 +109,7 @@ extension ComposeHosts: Backend {
         while true {
             do { return try await body() } catch ControlError.unreachable(let reason) {
                 if time.now >= end { throw ControlError.unreachable(reason) }
+                DebugLog.retry("docker", delay: .seconds(1), reason: "the engine is unreachable")
                 try await time.sleep(until: time.now + .seconds(1))
             }
         }
@@ -203,6 +204,7 @@ extension ComposeHosts: Backend {
                 guard let link = link(state.name) else { continue }
                 do { try await bringHome(state, by: link) } catch ControlError.unreachable {
                     // It is looked at again.
+                    DebugLog.retry("return-host", reason: "the engine is unreachable", ["node": state.name])
                 }
             }
             if time.now > end, let reason = returning.lazy.compactMap(Self.delay).first {

@@ -18,7 +18,7 @@ extension ComposeHosts {
         // The same on all hosts, and as long as the holder has them: a host that comes back takes it over from the others.
         var since = "\(time.now)"
         for link in awake {
-            guard let found = try? await note(holder, since: since, on: link) else { continue }
+            guard let found = await tryOrLog({ try await note(holder, since: since, on: link) }) else { continue }
             guard found[Self.holderLabel] == holder else {
                 let other = found[Self.holderLabel] ?? "somebody"
                 if fence.holder == holder { fence.lost(to: other) }
@@ -62,7 +62,7 @@ extension ComposeHosts {
     private func noteLoss(of holder: String) async {
         var others: [String] = []
         for link in awake {
-            guard let volume = try? await link.read("/volumes/\(Self.name)") else { continue }
+            guard let volume = await tryOrLog({ try await link.read("/volumes/\(Self.name)") }) else { continue }
             let seen = volume["Labels"].labels[Self.holderLabel] ?? ""
             if seen == holder { return }
             others.append(seen)
@@ -77,7 +77,7 @@ extension ComposeHosts {
 
     package func lock() async throws -> ClusterLock? {
         for link in links {
-            guard let labels = try? await link.read("/volumes/\(Self.name)")["Labels"].labels,
+            guard let labels = await tryOrLog({ try await link.read("/volumes/\(Self.name)")["Labels"].labels }),
                 let holder = labels[Self.holderLabel]
             else { continue }
             let since = labels[Self.sinceLabel].flatMap { Instant(text: $0) }
@@ -93,8 +93,8 @@ extension ComposeHosts {
     }
 
     private func release(_ link: HostLink, _ holder: String) async {
-        let labels = try? await link.read("/volumes/\(Self.name)")["Labels"].labels
+        let labels = await tryOrLog { try await link.read("/volumes/\(Self.name)")["Labels"].labels }
         guard labels?[Self.holderLabel] == holder else { return }
-        _ = try? await link.write(.DELETE, "/volumes/\(Self.name)", allowing: [404])
+        await tryOrLog { try await link.write(.DELETE, "/volumes/\(Self.name)", allowing: [404]) }
     }
 }

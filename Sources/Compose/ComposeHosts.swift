@@ -90,6 +90,7 @@ package final class ComposeHosts: Sendable {
             state.note = MaintenanceNote(volumes: try await link.read("/volumes")["Volumes"].elements)
             state.isReachable = true
         } catch {
+            DebugLog.dropped(error)
             // What it ran is still wanted, and may run: only its engine can say that a container has stopped.
             state.isReachable = false
         }

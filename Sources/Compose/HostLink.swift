@@ -39,7 +39,7 @@ actor HostLink {
     func read(_ path: String) async throws -> JSONValue {
         let answer = try await exchange(.GET, path)
         if answer.status == 404 { return .null }
-        guard answer.isSuccess, let json = try? JSONValue(answer.body) else {
+        guard answer.isSuccess, let json = tryOrLog({ try JSONValue(answer.body) }) else {
             throw ControlError.unexpected("\(name): GET \(path): \(answer.message)")
         }
         return json
@@ -58,7 +58,7 @@ actor HostLink {
         guard answer.isSuccess || allowed.contains(answer.status) else {
             throw ControlError.unexpected("\(name): \(answer.message)")
         }
-        return (try? JSONValue(answer.body)) ?? .null
+        return tryOrLog { try JSONValue(answer.body) } ?? .null
     }
 
     /// Makes a volume without data, unless one of this name is there.
@@ -118,7 +118,7 @@ actor HostLink {
     private func drop() async {
         let links = [quick, patient].compactMap(\.self)
         (quick, patient) = (nil, nil)
-        for link in links { if let link = try? await link.value { await link.close() } }
+        for link in links { if let link = await tryOrLog({ try await link.value }) { await link.close() } }
     }
 
     func close() async {

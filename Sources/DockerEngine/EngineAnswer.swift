@@ -1,4 +1,5 @@
 package import Foundation
+import Ports
 
 /// What an engine answered.
 package struct EngineAnswer: Sendable {
@@ -11,7 +12,7 @@ package struct EngineAnswer: Sendable {
 
     /// The engine's own words.
     package var message: String {
-        let json = try? JSONValue(body)
+        let json = tryOrLog { try JSONValue(body) }
         let text = json?["message"].text ?? ""
         let plain = text.isEmpty ? String(decoding: body.prefix(300), as: UTF8.self) : text
         let tail = plain.components(separatedBy: " desc = ").last ?? plain

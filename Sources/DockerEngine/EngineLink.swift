@@ -49,7 +49,8 @@ package struct EngineLink: Sendable {
                 "http://docker" + path,
                 headers: headers,
                 body: body.map { Array($0) },
-                limit: Self.limit
+                limit: Self.limit,
+                logLabel: HTTPLogLabel("docker", path: path, purpose: "engine \(name)")
             )
         )
     }

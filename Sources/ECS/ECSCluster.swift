@@ -159,10 +159,12 @@ package final class ECSCluster: Sendable {
     private func providers(_ names: Set<String>) async -> [CapacityProvider] {
         struct Answer: Decodable { var capacityProviders: [CapacityProvider]? }
         let cluster = name.split(separator: "/").last.map(String.init)
-        let found = try? await inParts(names.sorted(), of: 10) { names in
-            let question = ECSQuestion(cluster: cluster, capacityProviders: names)
-            let answer: Answer = try await self.api.call("DescribeCapacityProviders", question)
-            return answer.capacityProviders ?? []
+        let found = await tryOrLog {
+            try await inParts(names.sorted(), of: 10) { names in
+                let question = ECSQuestion(cluster: cluster, capacityProviders: names)
+                let answer: Answer = try await self.api.call("DescribeCapacityProviders", question)
+                return answer.capacityProviders ?? []
+            }
         }
         return found ?? []
     }

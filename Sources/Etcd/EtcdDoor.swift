@@ -20,8 +20,11 @@ package enum EtcdDoor {
         over shell: SSHNodeShell,
         timeout: Duration
     ) async throws -> EtcdAnswer {
-        let script = answers(to: change.map { [$0.question] + look } ?? look)
-        return EtcdAnswer(try await run(script, on: target, over: shell, timeout: timeout))
+        let questions = change.map { [$0.question] + look } ?? look
+        let paths = questions.map { $0.prefix { $0 != " " } }.joined(separator: ", ")
+        return EtcdAnswer(
+            try await run(answers(to: questions), purpose: "etcd \(paths)", on: target, over: shell, timeout: timeout)
+        )
     }
 
     /// Calls another member at the addresses that it has for clients.
@@ -39,7 +42,13 @@ package enum EtcdDoor {
                 if etcd_listens "$address"; then echo "$address"; break; fi
             done
             """
-        let result = try await run(script, on: target, over: shell, timeout: timeout)
+        let result = try await run(
+            script,
+            purpose: "etcd: check another member",
+            on: target,
+            over: shell,
+            timeout: timeout
+        )
         guard result.succeeded else {
             throw Objection("\(target.node): its member of etcd has stopped answering: repair that, and try again")
         }
@@ -56,6 +65,7 @@ package enum EtcdDoor {
     /// Runs the script once the member is found. Otherwise the exit status is that of `find_local_etcd`.
     private static func run(
         _ script: String,
+        purpose: String,
         on target: NodeTarget,
         over shell: SSHNodeShell,
         timeout: Duration
@@ -66,7 +76,13 @@ package enum EtcdDoor {
             find_local_etcd || { status=$?; echo "$etcd_error" >&2; exit "$status"; }
             \#(script)
             """#
-        return try await shell.run(command, standardInput: Array(text.utf8), on: target, timeout: timeout)
+        return try await shell.run(
+            command,
+            purpose: purpose,
+            standardInput: Array(text.utf8),
+            on: target,
+            timeout: timeout
+        )
     }
 
     /// Prints an answer a line. A learner answers only the question about itself.

@@ -1,4 +1,5 @@
 import Foundation
+import Ports
 
 /// What the etcd member of one control-plane node says of itself and of the others.
 package struct EtcdReport: Hashable, Sendable {
@@ -68,9 +69,9 @@ package struct EtcdReport: Hashable, Sendable {
     package init?(_ text: String) {
         let lines = text.split(separator: "\n").suffix(3).map { Data($0.utf8) }
         let decoder = JSONDecoder()
-        guard lines.count == 3, let status = try? decoder.decode(Status.self, from: lines[0]),
-            let list = try? decoder.decode(MemberList.self, from: lines[1]),
-            let alarms = try? decoder.decode(AlarmList.self, from: lines[2])
+        guard lines.count == 3, let status = tryOrLog({ try decoder.decode(Status.self, from: lines[0]) }),
+            let list = tryOrLog({ try decoder.decode(MemberList.self, from: lines[1]) }),
+            let alarms = tryOrLog({ try decoder.decode(AlarmList.self, from: lines[2]) })
         else { return nil }
         id = Self.hexadecimal(status.header.member_id)
         version = status.version ?? ""

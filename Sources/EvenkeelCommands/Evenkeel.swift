@@ -9,6 +9,7 @@ package struct Evenkeel: AsyncParsableCommand {
     package static let configuration = CommandConfiguration(
         commandName: "evenkeel",
         abstract: "Upgrades, patches and reboots cluster nodes without breaking what runs on them.",
+        usage: "evenkeel <subcommand>",
         discussion: """
             First plan, then run, then report:
 
@@ -64,12 +65,25 @@ package struct Evenkeel: AsyncParsableCommand {
         ]
     )
 
+    /// Only the help and the shell completion use this property. `runToExit` parses the log options itself.
+    @OptionGroup(title: "Options of every command") var logOptions: LogOptions
+
     package init() {}
+
+    /// The arguments of this process, with the log options apart.
+    static var arguments: (log: [String], others: [String]) {
+        LogOptions.split(Array(CommandLine.arguments.dropFirst()))
+    }
 
     /// Runs what the command line says and ends the program with the exit code that belongs to it.
     package static func runToExit() async -> Never {
         do {
-            var command = try await asyncParseAsRoot(FormerNames.renewed(Array(CommandLine.arguments.dropFirst())))
+            let words = FormerNames.renewed(arguments.others)
+            var command = try await asyncParseAsRoot(words)
+            if !arguments.log.isEmpty {
+                let options = try LogOptions.parse(arguments.log)
+                try await Failures.reporting { try options.startLog(command: commandPath(in: words)) }
+            }
             if var command = command as? any AsyncParsableCommand {
                 try await command.run()
             } else {
@@ -86,7 +100,7 @@ package struct Evenkeel: AsyncParsableCommand {
             guard exitCode(for: error) == .validationFailure else { exit(withError: error) }
             var words = message(for: error).split(whereSeparator: \.isNewline).joined(separator: " ")
             if words.hasSuffix(".") { words.removeLast() }
-            let path = commandPath(in: Array(CommandLine.arguments.dropFirst()))
+            let path = commandPath(in: arguments.others)
             if path == [ExecCommand.configuration.commandName], !CommandLine.arguments.contains("--") {
                 words += ": what is to run there comes after --"
             }
@@ -98,7 +112,7 @@ package struct Evenkeel: AsyncParsableCommand {
 
     /// The command that somebody may have meant who typed one that is not there.
     private static func misspelt(behind path: [String]) -> String? {
-        let arguments = CommandLine.arguments.dropFirst(1 + path.count)
+        let arguments = Self.arguments.others.dropFirst(path.count)
         guard path.isEmpty, let word = arguments.first, !word.hasPrefix("-") else { return nil }
         return Suggestion.nearest(to: word, in: configuration.subcommands.compactMap { $0.configuration.commandName })
     }

@@ -130,7 +130,7 @@ extension CampaignRun {
                 return [.foundOpen(node: node), .cordoned(node: node)]
             case .cordoned, .alreadyOurs:
                 // It goes on without that where annotations may not be written.
-                if rollout.outline.returnsNodes { try? await control.keepFromScaleDown(node: node) }
+                if rollout.outline.returnsNodes { await tryOrLog { try await control.keepFromScaleDown(node: node) } }
                 if let wait = rollout.wordsOfWork(on: node) { report(.notice(wait)) }
                 return [.cordoned(node: node)]
             case .gone: return [.skipped(node: node, because: .gone)]
@@ -199,7 +199,13 @@ extension CampaignRun {
         ifAdmitted admitted: Event
     ) -> [Event] {
         func refused(_ reason: String, after pause: Duration) -> [Event] {
-            [.evictionRefused(node: node, pod: pod, uid: uid, reason: reason, retryAt: time.now + pause)]
+            DebugLog.retry(
+                "eviction",
+                delay: pause,
+                reason: "the eviction was refused",
+                ["node": node, "pod": "\(pod)"]
+            )
+            return [.evictionRefused(node: node, pod: pod, uid: uid, reason: reason, retryAt: time.now + pause)]
         }
         switch answer {
         case .admitted, .namespaceTerminating: return [admitted]
@@ -255,7 +261,7 @@ extension CampaignRun {
                     .nodeFailed(node: node, phase: .servicing, reason: reason),
                 ]
             }
-            report.note(try? await shell.identity(of: job.target), after: before)
+            report.note(await tryOrLog { try await shell.identity(of: job.target) }, after: before)
             return [.stepFinished(node: node, step: step, report: report)]
         } catch let refusal as StepRefusal {
             return refusal.events

@@ -11,10 +11,13 @@ extension CampaignRun {
     func bear(_ error: ControlError, of effect: Effect) async throws {
         if case .unreachable(let reason) = error {
             tellWaiting(.unreadable(reason: reason))
+            DebugLog.retry("run-action", delay: Self.pause, error: error)
             try await time.sleep(until: time.now + Self.pause)
         } else {
             // The refusal may be that of a cluster which is somebody else's by now.
-            let outcome = try? await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
+            let outcome = await tryOrLog {
+                try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
+            }
             if case .heldBy(let holder, _) = outcome { return tell(.failed(ExecutionError.leaseLost(to: holder))) }
             tell(.outcome(consequences(of: error, for: effect), of: nil))
         }

@@ -24,8 +24,10 @@ extension CampaignRun {
         guard rollout.nodes[node]?.stepBegan == true, let job = setup.jobs[node], let step = job.steps.first else {
             return nil
         }
-        return try? await within(.seconds(15)) { [shell] in
-            try await shell.scriptAtWork(like: step, on: job.target, isToEnd: false)
+        return await tryOrLog {
+            try await within(.seconds(15)) { [shell] in
+                try await shell.scriptAtWork(like: step, on: job.target, isToEnd: false)
+            }
         }
     }
 

@@ -76,7 +76,7 @@ extension CampaignRun {
         _ body: @escaping @Sendable () async throws -> Value?
     ) async throws -> Value? {
         try await withThrowingTaskGroup(of: Value?.self) { group in
-            group.addTask { try? await body() }
+            group.addTask { await tryOrLog { try await body() } }
             group.addTask { [time] in
                 try await time.sleep(until: time.now + limit)
                 return nil

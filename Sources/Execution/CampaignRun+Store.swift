@@ -10,13 +10,13 @@ extension CampaignRun {
     /// - Throws: `ExecutionError.takenOver` where another machine has gone on with this run, `.journalCutOff` where this
     ///   one has lost entries.
     func refuseStaleJournal(_ past: [RecordedEvent]) async throws {
-        guard let store, let stored = try? await store.storedCampaign() else { return }
+        guard let store, let stored = await tryOrLog({ try await store.storedCampaign() }) else { return }
         try await refuse(stored, past)
     }
 
     private func refuse(_ stored: StoredCampaign, _ past: [RecordedEvent]) async throws {
         if setup.takesOver { return }
-        guard let state = try? KeptCampaign(text: stored.text) else { throw ExecutionError.unreadableCopy }
+        guard let state = tryOrLog({ try KeptCampaign(text: stored.text) }) else { throw ExecutionError.unreadableCopy }
         if state.run.id == setup.run.id, !state.isWritten(by: setup.holder), try await state.isLatest(in: journal) {
             return
         }
@@ -39,7 +39,7 @@ extension CampaignRun {
         do {
             let stored = try await store.storedCampaign()
             if let stored { try await refuse(stored, past) }
-            let last = stored.flatMap { try? KeptCampaign(text: $0.text) }
+            let last = stored.flatMap { stored in tryOrLog { try KeptCampaign(text: stored.text) } }
             endedRuns = last?.run.id == setup.run.id ? last?.ended ?? [] : last?.endedRuns ?? []
             keeper = CampaignKeeper(store, time: time, version: stored?.version)
         } catch let error as ControlError {

@@ -52,7 +52,7 @@ extension CampaignRun {
     /// Without a token, machines cannot tell this run from one that it has taken over.
     private func readToken() async {
         leaseProven = time.now
-        token = (try? await control.leaseTaken())?.milliseconds
+        token = await tryOrLog { try await control.leaseTaken() }?.milliseconds
     }
 
     /// Whether the run may do something in the cluster: it has the lease, or needs none for now.
@@ -91,11 +91,11 @@ extension CampaignRun {
         while true {
             try await time.sleep(until: time.now + setup.leaseDuration / 3)
             if lease == .held, rollout.rests(at: time.now, for: setup.leaseDuration * 4),
-                (try? await control.returning())?.isEmpty == true
+                await tryOrLog({ try await control.returning() })?.isEmpty == true
             {
                 lease = .givingBack
                 // One that cannot be released runs out.
-                try? await control.releaseLease(holder: setup.holder)
+                await tryOrLog { try await control.releaseLease(holder: setup.holder) }
                 lease = .givenBack
             }
             if lease != .held { continue }

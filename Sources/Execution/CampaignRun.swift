@@ -132,13 +132,13 @@ package actor CampaignRun {
             try await control.releaseLease(holder: setup.holder)
             return conclusion
         } catch let error as ExecutionError {
-            if case .takenOver = error { try? await control.releaseLease(holder: setup.holder) }
+            if case .takenOver = error { await tryOrLog { try await control.releaseLease(holder: setup.holder) } }
             throw error
         } catch let error as ControlError {
             return try await breakOff(because: error)
         } catch {
-            try? await seeNodesHome()
-            try? await control.releaseLease(holder: setup.holder)
+            await tryOrLog { try await seeNodesHome() }
+            await tryOrLog { try await control.releaseLease(holder: setup.holder) }
             throw error
         }
     }
@@ -147,7 +147,7 @@ package actor CampaignRun {
     private func breakOff(because error: ControlError) async throws -> Conclusion {
         let code: HaltCode = if case .unreachable = error { .clusterUnreachable } else { .other }
         try await note(.halted(reason: "\(error)", code: code))
-        try? await control.releaseLease(holder: setup.holder)
+        await tryOrLog { try await control.releaseLease(holder: setup.holder) }
         return .halted(reason: "\(error)")
     }
 
@@ -224,9 +224,9 @@ package actor CampaignRun {
     /// the end would need half a mebibyte for each node.
     private func drive() async throws -> Conclusion {
         try await withDiscardingTaskGroup { group -> Result<Conclusion, any Error> in
-            group.addTask { try? await self.follow() }
-            group.addTask { try? await self.keepLease() }
-            group.addTask { try? await self.watchWaits() }
+            group.addTask { await tryOrLog { try await self.follow() } }
+            group.addTask { await tryOrLog { try await self.keepLease() } }
+            group.addTask { await tryOrLog { try await self.watchWaits() } }
             defer { group.cancelAll() }
             do { return .success(try await loop(in: &group)) } catch { return .failure(error) }
         }.get()
@@ -278,7 +278,7 @@ package actor CampaignRun {
                 case .wake(let instant): arrangeTick(at: instant, in: &group)
                 default:
                     if effect.changesTheWorld { try await journal.intend(effect, run: setup.run.id, at: time.now) }
-                    group.addTask { try? await self.performAndTell(effect) }
+                    group.addTask { await tryOrLog { try await self.performAndTell(effect) } }
                 }
             }
             effects = hasRecorded ? rollout.handle(.tick, at: time.now) : []

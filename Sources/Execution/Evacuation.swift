@@ -21,7 +21,7 @@ package struct Evacuation: Sendable {
         do {
             isEmpty = try await becomesEmpty(while: goesOn)
         } catch {
-            try? await control.unmarkOff(node, owner: owner)
+            await tryOrLog { try await control.unmarkOff(node, owner: owner) }
             throw error
         }
         // The machine may come back: what is said of it here would keep it empty for ever.

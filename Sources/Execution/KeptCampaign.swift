@@ -256,7 +256,8 @@ actor CampaignKeeper {
         let seen: StoredCampaign?
         do {
             seen = try await briefly { [store] in try await store.storedCampaign() }
-        } catch is ControlError {
+        } catch let error as ControlError {
+            DebugLog.dropped(error)
             return
         }
         guard let seen, seen.version != version, !unanswered.contains(seen.text) else { return }
@@ -289,7 +290,7 @@ actor CampaignKeeper {
     /// - Returns: false where another process has written.
     private func replaceCopy(by text: String) async throws -> Bool {
         unanswered.insert(text)
-        for _ in 0..<Self.mostTries {
+        for attempt in 1...Self.mostTries {
             if let next = try await store.storeCampaign(text, replacing: version) {
                 (version, unanswered) = (next, [])
                 return true
@@ -297,6 +298,7 @@ actor CampaignKeeper {
             let present = try await store.storedCampaign()
             if let present, !unanswered.contains(present.text) { return false }
             version = present?.version
+            DebugLog.retry("store-run-state", attempt: attempt, reason: "write conflict")
         }
         throw ControlError.unreachable("\(store.place): changes faster than it can be written")
     }

@@ -24,8 +24,18 @@ package struct HTTPClient: Sendable {
         _ request: HTTPRequest,
         _ body: (HTTPHead, HTTPBody) async throws -> Value
     ) async throws -> Value {
-        try await transfer(request, .pieces) { transfer in
-            try await body(try await transfer.head(), HTTPBody(transfer: transfer))
+        let start = ContinuousClock.now
+        return try await transfer(request, .pieces) { transfer in
+            let head = try await transfer.head()
+            if request.logLabel.isWatch {
+                request.logLabel.log(
+                    "watch-started",
+                    of: request,
+                    status: head.status,
+                    duration: start.duration(to: .now)
+                )
+            }
+            return try await body(head, HTTPBody(transfer: transfer))
         }
     }
 
@@ -66,7 +76,25 @@ package struct HTTPClient: Sendable {
         let transfer = Transfer(request, way, want)
         Engine.shared.order(.begin(transfer))
         defer { Engine.shared.order(.drop(transfer)) }
-        return try await body(transfer)
+        let start = ContinuousClock.now
+        func log(_ error: (any Error)?) {
+            let event = request.logLabel.isWatch ? "watch-ended" : "request"
+            request.logLabel.log(
+                event,
+                of: request,
+                status: transfer.status,
+                duration: start.duration(to: .now),
+                error: error
+            )
+        }
+        do {
+            let value = try await body(transfer)
+            log(nil)
+            return value
+        } catch {
+            log(error)
+            throw error
+        }
     }
 }
 

@@ -13,6 +13,7 @@ package struct HTTPRequest: Sendable {
     package var limit: Duration
     /// Whether the answer may come packed; it is unpacked on its way.
     package var takesGzip: Bool
+    package var logLabel: HTTPLogLabel
 
     package init(
         _ method: Method = .GET,
@@ -20,7 +21,8 @@ package struct HTTPRequest: Sendable {
         headers: [(name: String, value: String)] = [],
         body: [UInt8]? = nil,
         limit: Duration,
-        takesGzip: Bool = false
+        takesGzip: Bool = false,
+        logLabel: HTTPLogLabel = HTTPLogLabel("http")
     ) {
         self.method = method
         self.url = url
@@ -28,6 +30,7 @@ package struct HTTPRequest: Sendable {
         self.body = body
         self.limit = limit
         self.takesGzip = takesGzip
+        self.logLabel = logLabel
     }
 }
 

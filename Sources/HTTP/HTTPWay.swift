@@ -86,7 +86,11 @@ enum MachineTrust {
 
     /// With those of another file, in one text.
     static func joined(with file: String) -> String {
-        [self.file, file].compactMap { $0.flatMap { try? String(contentsOfFile: $0, encoding: .utf8) } }
-            .joined(separator: "\n")
+        [self.file, file].compactMap(\.self).compactMap { path -> String? in
+            do { return try String(contentsOfFile: path, encoding: .utf8) } catch {
+                logDropped(error)
+                return nil
+            }
+        }.joined(separator: "\n")
     }
 }

@@ -121,6 +121,9 @@ final class Transfer: Sendable {
 
     var certificate: String? { state.withLock(\.certificate) }
 
+    /// Nil until the head of the response has arrived.
+    var status: Int? { state.withLock { $0.hasHead ? $0.head.status : nil } }
+
     func head() async throws -> HTTPHead {
         await wait(for: .head)
         return try state.withLock { state in

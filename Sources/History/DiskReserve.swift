@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import Ports
 import Synchronization
 
 /// Room that is kept beside a record, so that a full disk does not cost the outcome of what has already happened.
@@ -46,13 +47,14 @@ final class DiskReserve: Sendable {
             try reserve.synchronize()
             return true
         } catch {
+            DebugLog.dropped(error)
             unlink(file)
             return false
         }
     }
 
     private static func size(of file: String) -> Int? {
-        try? FileManager.default.attributesOfItem(atPath: file)[.size] as? Int
+        tryOrLog { try FileManager.default.attributesOfItem(atPath: file)[.size] as? Int }
     }
 }
 

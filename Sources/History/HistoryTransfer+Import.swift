@@ -1,6 +1,7 @@
 import ClusterModel
 import FoundationEssentials
 import GRDB
+import Ports
 import Reliability
 import Rollout
 
@@ -135,7 +136,7 @@ extension HistoryTransfer {
 
         mutating func take(_ text: String) throws {
             number += 1
-            guard let line = try? JSONDecoder().decode(Line.self, from: Data(text.utf8)) else {
+            guard let line = tryOrLog({ try JSONDecoder().decode(Line.self, from: Data(text.utf8)) }) else {
                 throw hasHeader ? ImportError.badLine(number) : ImportError.noHistory
             }
             guard hasHeader else { return try begin(line) }
@@ -186,7 +187,7 @@ extension HistoryTransfer {
 
         /// One entry that cannot be read would make the whole record unreadable.
         private func holds<Value: Decodable>(_ type: Value.Type, _ line: Line) -> Bool {
-            (try? JSONDecoder().decode(type, from: Data((line.body ?? "").utf8))) != nil
+            tryOrLog { try JSONDecoder().decode(type, from: Data((line.body ?? "").utf8)) } != nil
         }
     }
 }

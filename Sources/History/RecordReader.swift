@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import Ports
 
 /// Opens a record for reading, and changes nothing in it: it may be an archive, another user's, or one that an earlier
 /// release still writes.
@@ -15,6 +16,7 @@ enum RecordReader {
             try queue.read { db in _ = try Int.fetchOne(db, sql: "SELECT count(*) FROM sqlite_master") }
             return queue
         } catch let error as DatabaseError where [.SQLITE_CANTOPEN, .SQLITE_READONLY].contains(error.resultCode) {
+            DebugLog.dropped(error)
             return try duplicate(of: path, configuration)
         }
     }
@@ -35,7 +37,7 @@ enum RecordReader {
             withIntermediateDirectories: true,
             attributes: [.posixPermissions: 0o700]
         )
-        defer { try? files.removeItem(atPath: folder) }
+        defer { tryOrLog { try files.removeItem(atPath: folder) } }
         for suffix in ["", "-wal"] where files.fileExists(atPath: path + suffix) {
             guard access(path + suffix, R_OK) == 0 else {
                 throw HistoryError.cannotOpen(file: path + suffix, reason: String(cString: strerror(errno)))

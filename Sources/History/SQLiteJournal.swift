@@ -1,5 +1,6 @@
 import FoundationEssentials
 import GRDB
+import Ports
 
 /// The record of runs in one SQLite file, which several processes may read while one writes.
 ///
@@ -29,6 +30,7 @@ package final class SQLiteJournal: Sendable {
             do {
                 return try open(path, reserve)
             } catch let error as DatabaseError where error.mayLackRoom && reserve.release() {
+                DebugLog.dropped(error)
                 return try open(path, reserve)
             }
         }
@@ -107,7 +109,7 @@ extension SQLiteJournal {
     func writeUnsynced(_ body: @escaping @Sendable (Database) throws -> Void) async throws {
         try await perform { db in
             try db.execute(sql: "PRAGMA synchronous = NORMAL")
-            defer { try? db.execute(sql: "PRAGMA synchronous = FULL") }
+            defer { tryOrLog { try db.execute(sql: "PRAGMA synchronous = FULL") } }
             try db.inTransaction {
                 try body(db)
                 return .commit
@@ -122,6 +124,7 @@ extension SQLiteJournal {
                 do {
                     try transaction(db)
                 } catch let error as DatabaseError where error.mayLackRoom && reserve?.release() == true {
+                    DebugLog.dropped(error)
                     try Self.saveRoom(db)
                     try transaction(db)
                 }
@@ -136,7 +139,7 @@ extension SQLiteJournal {
     private static func saveRoom(_ db: Database) throws {
         try db.execute(sql: "PRAGMA wal_autocheckpoint = 16")
         // It fails where another process reads, or the file would grow: the next one may do better.
-        try? db.execute(sql: "PRAGMA wal_checkpoint(PASSIVE)")
+        tryOrLog { try db.execute(sql: "PRAGMA wal_checkpoint(PASSIVE)") }
     }
 
     /// Whether the disk has no room for the reserve. What happens next still fits, but no long work.

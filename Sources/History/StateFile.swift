@@ -6,6 +6,7 @@ import Darwin
 import Musl
 #else
 import Glibc
+import Ports
 #endif
 
 /// The file that holds the record: for its owner's eyes only, as step output may hold secrets.
@@ -22,6 +23,7 @@ enum StateFile {
                     attributes: [.posixPermissions: 0o700]
                 )
             } catch {
+                DebugLog.dropped(error)
                 throw .cannotOpen(file: path, reason: "its folder \(folder) cannot be made")
             }
         }
@@ -45,7 +47,7 @@ enum StateFile {
     private static func protect(_ folder: String, for path: String) throws(HistoryError) {
         var status = stat()
         guard stat(folder, &status) == 0, status.st_mode & 0o077 != 0 else { return }
-        let entries = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+        let entries = tryOrLog { try FileManager.default.contentsOfDirectory(atPath: folder) } ?? []
         let isOwn = entries.allSatisfy { entry in names.contains { entry.hasPrefix($0) } }
         if isOwn, chmod(folder, 0o700) == 0 { return }
         guard status.st_mode & 0o002 != 0, status.st_mode & S_ISVTX == 0 else { return }

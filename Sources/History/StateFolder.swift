@@ -47,7 +47,7 @@ package enum StateFolder {
     /// The journal of the folder that was named, or else those of all clusters. The files need not exist.
     package static func journals(state: String?) -> [String] {
         if let state { return ["\(state)/\(journal)"] }
-        return ((try? FileManager.default.contentsOfDirectory(atPath: root)) ?? []).sorted().map {
+        return (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: root) } ?? []).sorted().map {
             "\(root)/\($0)/\(journal)"
         }
     }
@@ -84,7 +84,7 @@ package enum StateFolder {
     }
 
     package static func identity(of folder: String) -> String? {
-        let text = try? String(contentsOfFile: "\(folder)/\(mark)", encoding: .utf8)
+        let text = tryOrLog { try String(contentsOfFile: "\(folder)/\(mark)", encoding: .utf8) }
         return text?.split(separator: "\n").first.map(String.init)
     }
 
@@ -97,7 +97,7 @@ package enum StateFolder {
     /// - Throws: ``Ports/Objection`` where nothing was ever recorded there.
     package static func existing(state: String?, cluster: String?) throws -> String {
         if let state { return try recorded(in: state, "correct --state-dir") }
-        let all = ((try? FileManager.default.contentsOfDirectory(atPath: root)) ?? []).sorted()
+        let all = (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: root) } ?? []).sorted()
         let used = all.count > 1 ? all.filter { isUsed("\(root)/\($0)") } : all
         let names = used.isEmpty ? all : used
         let known = names.joined(separator: ", ")
@@ -128,11 +128,12 @@ package enum StateFolder {
         }
         do {
             let record = try SQLiteJournal.openForReading(path: "\(folder)/\(journal)")
-            defer { try? record.close() }
+            defer { tryOrLog { try record.close() } }
             return try record.hasRuns
         } catch HistoryError.noRuns {
             return false
         } catch {
+            DebugLog.dropped(error)
             return true
         }
     }
@@ -158,8 +159,10 @@ package enum StateFolder {
         let other = "\(NSHomeDirectory())/.local/state/evenkeel"
         let files = FileManager.default
         guard other != root, ProcessInfo.processInfo.environment["XDG_STATE_HOME"] == nil,
-            let name = try? files.contentsOfDirectory(atPath: other).sorted().first(where: {
-                files.fileExists(atPath: "\(other)/\($0)/\(journal)")
+            let name = tryOrLog({
+                try files.contentsOfDirectory(atPath: other).sorted().first(where: {
+                    files.fileExists(atPath: "\(other)/\($0)/\(journal)")
+                })
             })
         else { return "" }
         return " (there is a record in \(other)/\(name))"

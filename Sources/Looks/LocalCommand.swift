@@ -25,6 +25,7 @@ package enum LocalCommand {
     ///
     /// - Throws: `Objection`, with the last line that it wrote, where it does not exit with 0.
     package static func output(of script: String) async throws -> Data {
+        let start = ContinuousClock.now
         let result = try await Subprocess.run(
             .path("/bin/sh"),
             arguments: ["-c", script],
@@ -32,6 +33,7 @@ package enum LocalCommand {
             output: .string(limit: limit),
             error: .string(limit: limit)
         )
+        log(result.terminationStatus, since: start)
         if result.terminationStatus.isSuccess { return Data(result.standardOutput.utf8) }
         let words = result.standardError.split(separator: "\n").last.map(String.init) ?? "no output"
         throw Objection("it ended with \(result.terminationStatus): \(words)")
@@ -56,6 +58,7 @@ package enum LocalCommand {
             environment = environment.updating([.init(stringLiteral: name): value])
         }
         let final = environment
+        let start = ContinuousClock.now
         return try await withThrowingTaskGroup(of: String?.self) { group in
             group.addTask {
                 let result = try await Subprocess.run(
@@ -67,6 +70,7 @@ package enum LocalCommand {
                     output: .string(limit: limit),
                     error: .string(limit: limit)
                 )
+                log(result.terminationStatus, since: start)
                 if result.terminationStatus.isSuccess { return nil }
                 let lines = (result.standardOutput + result.standardError).split(separator: "\n")
                 return
@@ -79,5 +83,14 @@ package enum LocalCommand {
             defer { group.cancelAll() }
             return try await group.next() ?? nil
         }
+    }
+
+    private static func log(_ status: TerminationStatus, since start: ContinuousClock.Instant) {
+        let exit =
+            switch status {
+            case .exited(let code): "\(code)"
+            case .signaled(let signal): "signal \(signal)"
+            }
+        DebugLog.record("local", "command", ["exit": exit], duration: start.duration(to: .now))
     }
 }

@@ -51,6 +51,7 @@ package struct NodeGates: Sendable {
         let (command, preamble) = PlaybookScript.invocation(.no)
         let result = try await shell.look(
             command,
+            purpose: "gate",
             standardInput: preamble + text,
             on: target,
             timeout: Self.patience + PlaybookScript.killDelay

@@ -38,6 +38,7 @@ package actor ProbePassage {
         } catch is CancellationError {
             throw CancellationError()
         } catch {
+            DebugLog.dropped(error)
             return false
         }
     }
@@ -52,7 +53,7 @@ package actor ProbePassage {
                 try await shell.knock(at: host, port: port, from: target, limit: probe.timeout)
                 return .good
             case .command(let script):
-                let result = try await shell.look(script, on: target, timeout: probe.timeout)
+                let result = try await shell.look(script, purpose: "probe", on: target, timeout: probe.timeout)
                 return result.succeeded ? .good : .failed
             case .prometheus, .api: return .missed
             }
@@ -63,6 +64,7 @@ package actor ProbePassage {
         } catch SSHError.timedOut(_, .forwarding, _), SSHError.commandTimedOut {
             return await shell.isThere(target, within: Self.patience) ? .failed : .missed
         } catch {
+            DebugLog.dropped(error)
             return .missed
         }
     }
@@ -95,6 +97,7 @@ package actor ProbePassage {
         } catch is CancellationError {
             throw CancellationError()
         } catch {
+            DebugLog.dropped(error)
             // Whether the workload or the way failed is found out below.
         }
         guard forwarding.isOpen else { return .missed }

@@ -1,4 +1,5 @@
 import Foundation
+import Ports
 
 /// The answer to an instant query (Prometheus HTTP API, `/api/v1/query`): a vector, or a scalar.
 enum PrometheusAnswer {
@@ -39,7 +40,7 @@ enum PrometheusAnswer {
         if let document = try? decoder.decode(Document.self, from: data) {
             return document.data.result.compactMap(\.value.value)
         }
-        return (try? decoder.decode(Scalar.self, from: data)).map { [$0.data.result.value].compactMap { $0 } }
+        return tryOrLog { try decoder.decode(Scalar.self, from: data) }.map { [$0.data.result.value].compactMap { $0 } }
     }
 
     /// Nothing measured is no proof that all is well; neither is a value that is no number.

@@ -86,7 +86,7 @@ package struct PrometheusSeries: Sendable {
             throw Objection("\(place): is no URL: write it as http://prometheus:9090")
         }
         let (status, body) = try await answer(url, server)
-        guard let document = try? JSONDecoder().decode(Document.self, from: body) else {
+        guard let document = tryOrLog({ try JSONDecoder().decode(Document.self, from: body) }) else {
             throw Objection("\(place): answers \(status), and no JSON of a Prometheus: check the URL")
         }
         guard let data = document.data else {
@@ -98,7 +98,9 @@ package struct PrometheusSeries: Sendable {
     private func answer(_ url: String, _ server: String) async throws -> (Int, Data) {
         do {
             let client = HTTPClient(.asking(trusting: authorities))
-            let answer = try await client.exchange(HTTPRequest(.GET, url, limit: Self.patience), upTo: 1 << 26)
+            let label = HTTPLogLabel("prometheus", path: "/api/v1/query_range")
+            let request = HTTPRequest(.GET, url, limit: Self.patience, logLabel: label)
+            let answer = try await client.exchange(request, upTo: 1 << 26)
             return (answer.status, Data(answer.bytes))
         } catch is CancellationError {
             throw CancellationError()

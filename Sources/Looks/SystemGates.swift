@@ -59,7 +59,7 @@ package struct SystemGates: GateWatch {
     }
 
     private func http(_ url: String) async throws -> String? {
-        let answer = try await answer(url, of: url)
+        let answer = try await answer(url, of: url, logAs: HTTPLogLabel("gate"))
         return (200..<400).contains(answer.status) ? nil : "\(url.urlWithoutSecrets) answers \(answer.status)"
     }
 
@@ -75,10 +75,11 @@ package struct SystemGates: GateWatch {
         }
     }
 
-    private func answer(_ url: String, of server: String) async throws -> HTTPAnswer {
+    private func answer(_ url: String, of server: String, logAs label: HTTPLogLabel) async throws -> HTTPAnswer {
         do {
             let client = HTTPClient(.asking(trusting: authorities))
-            return try await client.exchange(HTTPRequest(.GET, url, limit: .seconds(Self.patience)), upTo: 1 << 22)
+            let request = HTTPRequest(.GET, url, limit: .seconds(Self.patience), logLabel: label)
+            return try await client.exchange(request, upTo: 1 << 22)
         } catch {
             throw ConnectionTrouble(error, to: server).map { Objection("\($0)") } ?? error
         }
@@ -95,7 +96,7 @@ package struct SystemGates: GateWatch {
         parts?.queryItems = [URLQueryItem(name: "query", value: query)]
         // A plus sign would be read as a space.
         guard let url = parts?.string?.replacing("+", with: "%2B") else { return "\(place) is no URL" }
-        let answer = try await answer(url, of: server)
+        let answer = try await answer(url, of: server, logAs: HTTPLogLabel("prometheus", path: "/api/v1/query"))
         guard answer.status == 200 else { return "\(place) answers \(answer.status)" }
         guard let values = PrometheusAnswer.values(in: Data(answer.bytes)) else {
             return "\(place) gives no instant vector for the query"

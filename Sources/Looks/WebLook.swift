@@ -11,7 +11,13 @@ struct WebLook: Sendable {
     private static let longest: Duration = .seconds(3600)
 
     func holds(by way: HTTPWay) async throws -> Bool {
-        let request = HTTPRequest(.GET, url, headers: [("User-Agent", "evenkeel-probe")], limit: Self.longest)
+        let request = HTTPRequest(
+            .GET,
+            url,
+            headers: [("User-Agent", "evenkeel-probe")],
+            limit: Self.longest,
+            logLabel: HTTPLogLabel("probe")
+        )
         return try await HTTPClient(way).stream(request) { head, answer in
             guard statuses.contains(head.status) else { return false }
             guard let body else { return true }

@@ -92,6 +92,7 @@ extension SSHNodeShell {
     package func componentFiles(of node: NodeTarget, timeout: Duration = .seconds(30)) async throws -> ComponentFiles {
         let result = try await run(
             "sh -s",
+            purpose: "read component files",
             standardInput: Array(ComponentFiles.script.utf8),
             on: node,
             timeout: timeout

@@ -11,10 +11,12 @@ extension SSHNodeShell {
     ///
     /// - Parameters:
     ///   - command: handed to the user's shell as it is.
+    ///   - purpose: What the debug log shows in place of the command, which can contain secrets.
     ///   - standardInput: what it reads.
     ///   - outputLimit: bytes kept of each of its streams.
     package func run(
         _ command: String,
+        purpose: String = "run command",
         standardInput: [UInt8] = [],
         on node: NodeTarget,
         timeout: Duration,
@@ -23,6 +25,7 @@ extension SSHNodeShell {
         do {
             let result = try await connection(to: node).execute(
                 command,
+                purpose: purpose,
                 standardInput: ByteBuffer(bytes: standardInput),
                 timeout: timeout,
                 outputLimit: outputLimit

@@ -18,7 +18,11 @@ extension SSHNodeShell {
         var words = ""
         for client in clients {
             let result = try await reconnectingOnce(node) { connection in
-                try await connection.execute("\(client) version --format ok", timeout: Self.shortLimit)
+                try await connection.execute(
+                    "\(client) version --format ok",
+                    purpose: "check container engine",
+                    timeout: Self.shortLimit
+                )
             }
             if result.succeeded { return client }
             words = result.standardError.text.split(whereSeparator: \.isNewline).first.map(String.init) ?? words

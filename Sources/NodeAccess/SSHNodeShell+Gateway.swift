@@ -43,7 +43,9 @@ extension SSHNodeShell {
     /// Whether the node's connection stands and a command runs over it.
     package func answers(_ node: NodeTarget) async -> Bool {
         guard let connection = present(node) else { return false }
-        let result = try? await connection.execute("true", timeout: Self.signOfLife)
+        let result = await tryOrLog {
+            try await connection.execute("true", purpose: "check connection", timeout: Self.signOfLife)
+        }
         return result?.succeeded == true
     }
 
@@ -92,7 +94,12 @@ extension SSHNodeShell {
     private func read(_ script: String, _ become: PlaybookScript.Become, on node: NodeTarget) async throws -> Found {
         let (command, preamble) = PlaybookScript.invocation(become)
         let result = try await reconnectingOnce(node) { connection in
-            try await connection.execute(command, standardInput: preamble + script, timeout: Self.readingLimit)
+            try await connection.execute(
+                command,
+                purpose: "read file",
+                standardInput: preamble + script,
+                timeout: Self.readingLimit
+            )
         }
         let output = result.standardOutput.text
         let path = String(output.prefix { !$0.isNewline })

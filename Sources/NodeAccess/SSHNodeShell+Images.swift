@@ -31,6 +31,7 @@ extension SSHNodeShell: ImagePuller {
         let tail = OutputTail(secrets: options.allSecrets)
         let result = try await connection(to: node).execute(
             command,
+            purpose: "pull image",
             standardInput: preamble + text,
             timeout: Self.pullLimit + PlaybookScript.killDelay + .seconds(5),
             outputLimit: 128,

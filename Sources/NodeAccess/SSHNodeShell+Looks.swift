@@ -13,12 +13,14 @@ extension SSHNodeShell {
     /// - Parameter standardInput: what it reads.
     package func look(
         _ command: String,
+        purpose: String,
         standardInput: String = "",
         on node: NodeTarget,
         timeout: Duration
     ) async throws -> SSHCommandResult {
         try await connection(to: node).execute(
             command,
+            purpose: purpose,
             standardInput: standardInput,
             timeout: timeout,
             outputLimit: 4096
@@ -37,7 +39,10 @@ extension SSHNodeShell {
 
     /// Whether the node itself answers within this time; one that does not is connected to anew the next time.
     package func isThere(_ node: NodeTarget, within limit: Duration) async -> Bool {
-        if let result = try? await look("true", on: node, timeout: limit), result.succeeded { return true }
+        if let result = await tryOrLog({ try await look("true", purpose: "check connection", on: node, timeout: limit) }
+        ), result.succeeded {
+            return true
+        }
         await drop(node)
         return false
     }

@@ -63,6 +63,12 @@ extension SSHNodeShell {
                     ? "reboot: another program on the machine forbids it" : "reboot: exit status \(status)"
             }
             work.tell(.script(limit: deadline.since(time.now)) { "a reboot is forbidden by \(words.text)" })
+            DebugLog.retry(
+                "reboot",
+                delay: Self.forbiddenPause,
+                reason: "another program forbids the reboot",
+                ["node": work.node.node]
+            )
             try await time.sleep(until: min(time.now + Self.forbiddenPause, deadline))
             try await pass.enter(at: time)
         }
@@ -74,12 +80,14 @@ extension SSHNodeShell {
         do {
             return try await connection(to: node).execute(
                 command,
+                purpose: "reboot",
                 standardInput: input,
                 timeout: Self.shortLimit,
                 outputLimit: 0,
                 onOutput: { words.append($0) }
             ).exit
         } catch let error as SSHError where error.canPassWithBoot {
+            DebugLog.dropped(error)
             return nil
         }
     }
@@ -96,6 +104,7 @@ extension SSHNodeShell {
             do {
                 if let present = try await bootID(of: node), willDo(present) { return present }
             } catch let error as SSHError where error.canPassWithBoot {
+                DebugLog.retry("wait-for-boot", delay: .seconds(3), error: error, ["node": node.node])
                 await drop(node)
             }
             if time.now >= deadline { return nil }
@@ -113,7 +122,11 @@ extension SSHNodeShell {
         let files = [options.bootIDFile, Options.linuxMachineID]
         let script = files.map { "cat \(PlaybookScript.quoted($0)) 2>/dev/null; echo" }.joined(separator: "; ")
         let result = try await reconnectingOnce(node) { connection in
-            try await connection.execute("sh -c \(PlaybookScript.quoted(script))", timeout: Self.shortLimit)
+            try await connection.execute(
+                "sh -c \(PlaybookScript.quoted(script))",
+                purpose: "read boot ID",
+                timeout: Self.shortLimit
+            )
         }
         if !result.succeeded { throw SSHError.commandRefused(node.endpoint) }
         let parts = result.standardOutput.text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)

@@ -15,7 +15,12 @@ extension SSHNodeShell {
         let (command, preamble) = PlaybookScript.invocation(options.become(step, user: node.ssh.user))
         let text = PlaybookScript.find(under: ScriptLock(node: node.node), isToEnd: isToEnd)
         let result = try await reconnectingOnce(node) { connection in
-            try await connection.execute(command, standardInput: preamble + text, timeout: Self.shortLimit)
+            try await connection.execute(
+                command,
+                purpose: "inspect running step",
+                standardInput: preamble + text,
+                timeout: Self.shortLimit
+            )
         }
         if result.exit == .status(PlaybookScript.noScript) { return nil }
         guard result.succeeded else { throw SSHError.commandRefused(node.endpoint) }

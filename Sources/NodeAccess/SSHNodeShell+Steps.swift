@@ -41,7 +41,10 @@ extension SSHNodeShell {
                 if isLast { return try await undone(work, attempt, tail, pass, after: failure) }
                 let report = StepReport(work, attempts: attempt, output: tail.text, failure: redacted(failure))
                 pass.tell(.retry(step: step.name, failedAttempt: attempt, of: step.retries + 1, reason: report.cause))
-                try await time.sleep(until: time.now + Self.pause(afterAttempt: attempt))
+                let delay = Self.pause(afterAttempt: attempt)
+                let fields = ["node": work.node.node, "step": step.name]
+                DebugLog.retry("step", attempt: attempt, delay: delay, reason: "the step failed", fields)
+                try await time.sleep(until: time.now + delay)
                 attempt += 1
             }
         } catch let error as PlaybookScriptError {
@@ -179,7 +182,8 @@ extension SSHNodeShell {
         by pass: StepPass? = nil
     ) async throws -> ScriptEnd {
         let end = try await execute(script, work, tail, by: pass)
-        guard case .lost = end else { return end }
+        guard case .lost(let error) = end else { return end }
+        DebugLog.retry("step", attempt: 1, error: error, ["node": work.node.node, "step": work.step.name])
         return try await execute(script, work, tail, by: pass)
     }
 
@@ -204,6 +208,8 @@ extension SSHNodeShell {
             guard end == .refused(.busy), time.now < deadline else { return end }
             if await pass?.mayRetry() == false { return end }
             work.tell(.busyMachine)
+            let fields = ["node": work.node.node, "step": work.step.name]
+            DebugLog.retry("step", delay: Self.busyPause, reason: "another step runs on the node", fields)
             try await time.sleep(until: min(time.now + Self.busyPause, deadline))
         }
     }
@@ -235,6 +241,7 @@ extension SSHNodeShell {
         do {
             let result = try await connection.execute(
                 command,
+                purpose: "step \(work.step.name)",
                 standardInput: preamble + text,
                 timeout: limit + PlaybookScript.killDelay + .seconds(5),
                 outputLimit: 128,

@@ -118,6 +118,7 @@ extension SSHNodeShell {
                 return try await connection(to: work.node)
                     .upload(file, to: target, permissions: permissions, options: transfer)
             } catch let error as SSHError where error.meansLostConnection && attempt < Self.uploadAttempts {
+                DebugLog.retry("upload", attempt: attempt, error: error, ["node": work.node.node])
                 await drop(work.node)
                 attempt += 1
             }

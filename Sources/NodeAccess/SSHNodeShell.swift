@@ -28,7 +28,7 @@ package actor SSHNodeShell: NodeShell {
     /// - Throws: ``SSHError``; `.commandRefused` where the user's shell or a forced command lets nothing run.
     package func reach(_ node: NodeTarget) async throws {
         let result = try await reconnectingOnce(node) { connection in
-            try await connection.execute("true", timeout: Self.shortLimit)
+            try await connection.execute("true", purpose: "check login", timeout: Self.shortLimit)
         }
         if !result.succeeded { throw SSHError.commandRefused(node.endpoint) }
     }
@@ -86,6 +86,7 @@ package actor SSHNodeShell: NodeShell {
         do {
             return try await body(connection(to: node))
         } catch let error as SSHError where error.meansLostConnection {
+            DebugLog.retry("ssh-command", attempt: 1, error: error, ["node": node.node])
             await drop(node)
             return try await body(connection(to: node))
         }
@@ -104,6 +105,7 @@ package actor SSHNodeShell: NodeShell {
         return try await pool(way.jumps).withJump { [options, group] jump in
             try await SSHConnection.connect(
                 to: options.endpoint(of: node),
+                node: node.node,
                 credentials: way.pass.credentials,
                 hostKeys: way.pass.hostKeys,
                 timeouts: options.timeouts,

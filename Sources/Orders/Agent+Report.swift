@@ -65,7 +65,7 @@ extension Agent {
         report.revocation = record.revocation
         report.service = try await service()
         let files = MaintenanceFiles(in: program.runs)
-        let windows = try? files.readRecord()
+        let windows = tryOrLog { try files.readRecord() }
         report.maintenance = windows.map(ReportedMaintenance.init)
         report.maintenance?.failure = record.maintenanceFailure
         let ofMachines = DeadMachines.undeliveredNotices(in: files)
@@ -141,7 +141,7 @@ extension Agent {
         let file = "\(folder)/service.json"
         let url = URL(fileURLWithPath: file)
         if let data = FileManager.default.contents(atPath: file),
-            let known = try? JSONDecoder().decode(SiteReport.Service.self, from: data),
+            let known = tryOrLog({ try JSONDecoder().decode(SiteReport.Service.self, from: data) }),
             (.zero ..< .seconds(3600)).contains(time.now.since(known.at))
         {
             return known
@@ -150,7 +150,9 @@ extension Agent {
         guard watched.contains(where: FileManager.default.fileExists) else { return nil }
         let words = ["report", "--last", "30d", "--output", "json"] + program.reportOptions
         let text = try await program.run(words).output
-        guard let report = try? JSONDecoder().decode(PeriodReport.self, from: Data(text.utf8)) else { return nil }
+        guard let report = tryOrLog({ try JSONDecoder().decode(PeriodReport.self, from: Data(text.utf8)) }) else {
+            return nil
+        }
         var service = SiteReport.Service(
             at: time.now,
             availability: report.totals.availability,

@@ -44,7 +44,7 @@ extension Agent {
     }
 
     /// The standing order that was taken last and not revoked. It may have reached its end.
-    var standingOrder: Order? { try? standing()?.order }
+    var standingOrder: Order? { tryOrLog { try standing()?.order } }
     var standingSerial: Int? { standingOrder?.serial }
 
     private func standing() throws -> (text: SignedText, order: Order)? {

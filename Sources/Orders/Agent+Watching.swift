@@ -32,7 +32,7 @@ extension Agent {
             while let next = try await nextUnlessEnding(&group) {
                 if let result = next { return result }
                 // A network that is away stops nothing.
-                let files = try? await courier.orders()
+                let files = await tryOrLog { try await courier.orders() }
                 await stop(asSaidBy: files ?? [], but: &followed, &record)
                 if time.now.since(lastReport) >= settings.every {
                     lastReport = time.now
@@ -58,10 +58,12 @@ extension Agent {
     func stopOrders(among files: [IncomingOrder], _ record: AgentRecord) async -> [(order: Order, digest: String)] {
         var found: [(order: Order, digest: String)] = []
         for file in files {
-            guard let text = try? SignedText(file: file.text), let signers = try? await signers(of: text),
-                signers.count >= settings.approvals, let order = try? text.read(Order.self), order.action.onlyStops,
+            guard let text = tryOrLog({ try SignedText(file: file.text) }),
+                let signers = await tryOrLog({ try await signers(of: text) }),
+                signers.count >= settings.approvals, let order = tryOrLog({ try text.read(Order.self) }),
+                order.action.onlyStops,
                 record.awaits(stop: order, text, standing: standingSerial),
-                (try? order.check(circumstances(record))) != nil
+                tryOrLog({ try order.check(circumstances(record)) }) != nil
             else { continue }
             found.append((order, text.digest))
         }

@@ -121,7 +121,7 @@ extension Agent {
         switch (work.order.action, now?.state) {
         case (.run, _) where hasBegun && mayResume, (.resume, _) where hasBegun && mayResume:
             // An order to stop may have come while no agent was there.
-            let stops = await stopOrders(among: (try? await courier.orders()) ?? [], record)
+            let stops = await stopOrders(among: await tryOrLog { try await courier.orders() } ?? [], record)
             if stops.contains(where: \.order.action.stopsRun) { return }
             _ = try await whileWatching(&record, ["resume", "--quiet"] + program.options)
         case (.run, "running") where hasBegun, (.resume, "running") where hasBegun:

@@ -122,7 +122,7 @@ package struct Agent: Sendable {
 
     /// No node leaves service for an order that has come together with the one that stops it.
     private func refuseStopped(_ orders: inout [SignedOrder], _ record: inout AgentRecord) {
-        let valid = orders.map(\.order).filter { (try? $0.check(circumstances(record))) != nil }
+        let valid = orders.map(\.order).filter { order in tryOrLog { try order.check(circumstances(record)) } != nil }
         guard let last = valid.last(where: { $0.action.startsWork || $0.action.stopsRun }), last.action.stopsRun else {
             return
         }
@@ -142,8 +142,8 @@ package struct Agent: Sendable {
             return orders
         } catch  where !Task.isCancelled {
             record.deafness = "\(error)"
-            try? await maintain(&record)
-            try? await report(&record)
+            await tryOrLog { try await maintain(&record) }
+            await tryOrLog { try await report(&record) }
             throw error
         }
     }

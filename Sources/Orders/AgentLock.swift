@@ -7,11 +7,13 @@ struct AgentLock: ~Copyable {
 
     init(in folder: String) throws {
         // Where the folder cannot be made, the file cannot either.
-        try? FileManager.default.createDirectory(
-            atPath: folder,
-            withIntermediateDirectories: true,
-            attributes: [.posixPermissions: 0o700]
-        )
+        tryOrLog {
+            try FileManager.default.createDirectory(
+                atPath: folder,
+                withIntermediateDirectories: true,
+                attributes: [.posixPermissions: 0o700]
+            )
+        }
         descriptor = open("\(folder)/agent.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw Objection("\(folder): cannot be written: name another --state-dir") }
         // From here on, what is thrown closes the file.

@@ -1,4 +1,5 @@
 import Foundation
+import Ports
 import Rollout
 import Subprocess
 import SystemPackage
@@ -66,9 +67,11 @@ package struct AgentProgram: Sendable {
                 .send(signal: .kill, toProcessGroup: true, allowedDurationToNextStep: .seconds(1))
             ]
         }
+        // Another program may be a release without the log options.
+        let logOptions = program == nil ? LogDestination.childArguments : []
         let result = try await Subprocess.run(
             .path(FilePath(program ?? Self.own)),
-            arguments: Arguments(words),
+            arguments: Arguments(logOptions + words),
             platformOptions: platform,
             input: .none,
             output: .string(limit: 16 << 20),
@@ -76,6 +79,10 @@ package struct AgentProgram: Sendable {
         ) { execution in
             var last: String?
             for try await line in execution.standardError.strings() where !line.isEmpty {
+                if LogLine.matches(line) {
+                    tryOrLog { try FileHandle.standardError.write(contentsOf: Data("\(line)\n".utf8)) }
+                    continue
+                }
                 tell(line)
                 last = line
             }
@@ -115,7 +122,7 @@ extension AgentProgram {
     func status() async throws -> Status? {
         if !FileManager.default.fileExists(atPath: "\(runs)/journal.sqlite") { return nil }
         let text = try await run(["status", "--output", "json"] + stateOptions).output
-        return try? JSONDecoder().decode(Status.self, from: Data(text.utf8))
+        return tryOrLog { try JSONDecoder().decode(Status.self, from: Data(text.utf8)) }
     }
 
     /// It runs in a pod of the cluster that it services.

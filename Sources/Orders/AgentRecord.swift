@@ -68,6 +68,7 @@ struct AgentRecord: Codable {
             record.stops = record.stops ?? Set([record.taken].compactMap(\.self))
             return record
         } catch {
+            DebugLog.dropped(error)
             throw Objection(
                 "\(file): is damaged: without it an old order could be taken again; restore it from a backup"
             )

@@ -62,8 +62,8 @@ struct GitCourier: OrderCourier {
         let known = "\(bundles)/\(blob).order"
         if let text = FileManager.default.contents(atPath: known) { return text }
         let copy = try await takeOut(blob)
-        defer { try? FileManager.default.removeItem(atPath: copy.path) }
-        guard let text = try? copy.orderText() else { return nil }
+        defer { tryOrLog { try FileManager.default.removeItem(atPath: copy.path) } }
+        guard let text = tryOrLog({ try copy.orderText() }) else { return nil }
         try text.write(to: URL(fileURLWithPath: known), options: .atomic)
         return text
     }
@@ -84,10 +84,10 @@ struct GitCourier: OrderCourier {
         // Another site may have written in between.
         for attempt in 1...3 {
             let head = "refs/heads/\(reports)"
-            _ = try? await git(["fetch", "--quiet", "--no-tags", remote.url, "+\(head):\(head)"])
-            let parent = try? await line(["rev-parse", "--verify", "--quiet", head])
+            await tryOrLog { try await git(["fetch", "--quiet", "--no-tags", remote.url, "+\(head):\(head)"]) }
+            let parent = await tryOrLog { try await line(["rev-parse", "--verify", "--quiet", head]) }
             let index = ["GIT_INDEX_FILE": "\(folder)/evenkeel-index"]
-            try? FileManager.default.removeItem(atPath: "\(folder)/evenkeel-index")
+            tryOrLog { try FileManager.default.removeItem(atPath: "\(folder)/evenkeel-index") }
             if let parent { try await git(["read-tree", parent], variables: index) }
             let blob = try await line(["hash-object", "-w", "--stdin"], input: data)
             try await git(["update-index", "--add", "--cacheinfo", "100644,\(blob),\(path)"], variables: index)
@@ -96,7 +96,7 @@ struct GitCourier: OrderCourier {
             do {
                 try await git(["push", "--quiet", remote.url, "\(commit):\(head)"])
                 return
-            } catch  where attempt < 3 { continue }
+            } catch  where attempt < 3 { DebugLog.retry("git-push", attempt: attempt, error: error) }
         }
     }
 
@@ -105,7 +105,7 @@ struct GitCourier: OrderCourier {
         // A Git that was killed leaves locks and half a pack behind. Nobody else works here: the agent has a lock of its own.
         for path in try FileManager.default.subpathsOfDirectory(atPath: folder)
         where path.hasSuffix(".lock") || path.contains("/tmp_") {
-            try? FileManager.default.removeItem(atPath: "\(folder)/\(path)")
+            tryOrLog { try FileManager.default.removeItem(atPath: "\(folder)/\(path)") }
         }
         // Does no harm to one that is there, and mends one that was never finished.
         try await git(["init", "--quiet", "--bare"])

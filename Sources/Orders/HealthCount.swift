@@ -1,4 +1,5 @@
 import Foundation
+import Ports
 
 /// What `evenkeel doctor --output json` finds, counted: its messages are full of names, which stay at the site.
 struct HealthCount {
@@ -13,7 +14,7 @@ struct HealthCount {
     }
 
     init(_ text: String) {
-        guard let diagnosis = try? JSONDecoder().decode(Diagnosis.self, from: Data(text.utf8)) else {
+        guard let diagnosis = tryOrLog({ try JSONDecoder().decode(Diagnosis.self, from: Data(text.utf8)) }) else {
             lines = ["the check has failed: run `evenkeel doctor` at the site"]
             return
         }

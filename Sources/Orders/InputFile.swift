@@ -1,4 +1,5 @@
 import Foundation
+import Ports
 import Subprocess
 import SystemPackage
 
@@ -19,7 +20,7 @@ extension InputProtocol where Self == FileDescriptorInput {
             _ = try file.writeAll(data)
             try file.seek(offset: 0, from: .start)
         } catch {
-            try? file.close()
+            tryOrLog { try file.close() }
             throw error
         }
         return .fileDescriptor(file, closeAfterSpawningProcess: true)

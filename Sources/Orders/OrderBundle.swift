@@ -28,7 +28,7 @@ package struct OrderBundle: Sendable {
         guard FileManager.default.createFile(atPath: draft, contents: nil),
             let output = FileHandle(forWritingAtPath: draft)
         else { throw unwritable }
-        defer { try? FileManager.default.removeItem(atPath: draft) }
+        defer { tryOrLog { try FileManager.default.removeItem(atPath: draft) } }
         try output.write(contentsOf: TarHeader(name: Self.order, size: order.count).bytes + TarHeader.filled(order))
         var written: Set<String> = []
         for (file, place) in places where written.insert(file.sha256).inserted {
@@ -50,9 +50,9 @@ package struct OrderBundle: Sendable {
     /// The order's own bytes. Nothing of the files is looked at.
     func orderText() throws(OrderRefusal) -> Data {
         guard let input = FileHandle(forReadingAtPath: path) else { throw OrderRefusal("cannot be read") }
-        defer { try? input.close() }
+        defer { tryOrLog { try input.close() } }
         guard let header = TarHeader(reading: input), header.name == Self.order, header.size <= OrderFile.limit,
-            let text = try? input.read(upToCount: header.size), text.count == header.size
+            let text = tryOrLog({ try input.read(upToCount: header.size) }), text.count == header.size
         else { throw OrderRefusal("is no bundle of Evenkeel, or not a whole one") }
         return text
     }
@@ -61,13 +61,13 @@ package struct OrderBundle: Sendable {
     ///
     /// - Parameter places: where each file belongs.
     func unpack(_ places: [(file: OrderedFile, place: String)]) throws {
-        defer { if isOurs { try? FileManager.default.removeItem(atPath: path) } }
+        defer { if isOurs { tryOrLog { try FileManager.default.removeItem(atPath: path) } } }
         let missing = places.filter { !$0.file.lies(at: $0.place) }
         if missing.isEmpty { return }
         guard let input = FileHandle(forReadingAtPath: path) else {
             throw OrderRefusal("cannot be read", isForNow: true)
         }
-        defer { try? input.close() }
+        defer { tryOrLog { try input.close() } }
         var left = Dictionary(grouping: missing) { Self.name(of: $0.file) }
         while !left.isEmpty, let header = TarHeader(reading: input) {
             let next = try input.offset() + UInt64(header.size + TarHeader.fill(after: header.size).count)
@@ -93,7 +93,7 @@ package struct OrderBundle: Sendable {
             try output.synchronize()
             try output.close()
             guard isRight, rename(draft, place) == 0 else {
-                try? FileManager.default.removeItem(atPath: draft)
+                tryOrLog { try FileManager.default.removeItem(atPath: draft) }
                 throw Self.refusal(file)
             }
             try input.seek(toOffset: start)

@@ -64,10 +64,12 @@ struct FolderCourier: OrderCourier {
         let folder = URL(fileURLWithPath: from)
         let keys: [URLResourceKey] = [.isRegularFileKey, .fileSizeKey]
         // A stick that is not there has no orders.
-        let files = (try? FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: keys)) ?? []
+        let files =
+            tryOrLog { try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: keys) } ?? []
         return files.sorted { $0.path < $1.path }.compactMap { file in
             // Links may lead anywhere.
-            guard let values = try? file.resourceValues(forKeys: Set(keys)), values.isRegularFile == true else {
+            guard let values = tryOrLog({ try file.resourceValues(forKeys: Set(keys)) }), values.isRegularFile == true
+            else {
                 return nil
             }
             return Self.order(in: file, size: values.fileSize ?? 0)
@@ -77,12 +79,12 @@ struct FolderCourier: OrderCourier {
     private static func order(in file: URL, size: Int) -> IncomingOrder? {
         switch file.pathExtension {
         case "order":
-            guard size <= OrderFile.limit, let data = try? Data(contentsOf: file) else { return nil }
+            guard size <= OrderFile.limit, let data = tryOrLog({ try Data(contentsOf: file) }) else { return nil }
             return IncomingOrder(name: file.lastPathComponent, text: data)
         case "bundle":
             let bundle = OrderBundle(path: file.path)
             // One that is still being copied has no whole order yet, or will be read again.
-            guard let text = try? bundle.orderText() else { return nil }
+            guard let text = tryOrLog({ try bundle.orderText() }) else { return nil }
             return IncomingOrder(name: file.lastPathComponent, text: text, bundle: IncomingBundle { bundle })
         default: return nil
         }

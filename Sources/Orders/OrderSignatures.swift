@@ -58,7 +58,7 @@ package enum OrderSignatures {
     static func signersByKeygen(of text: SignedText, as purpose: Purpose, allowed file: String) async throws -> [String]
     {
         let scratch = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString).sig")
-        defer { try? FileManager.default.removeItem(at: scratch) }
+        defer { tryOrLog { try FileManager.default.removeItem(at: scratch) } }
         var found: Set<String> = []
         for signature in text.signatures {
             try Data(signature.utf8).write(to: scratch)

@@ -23,7 +23,7 @@ package struct OrderedFile: Hashable, Sendable, Codable {
         guard let input = FileHandle(forReadingAtPath: place) else {
             throw Objection("\(place): cannot be read: the order needs it")
         }
-        defer { try? input.close() }
+        defer { tryOrLog { try input.close() } }
         var hash = SHA256()
         var size = 0
         while let piece = try input.read(upToCount: Self.piece), !piece.isEmpty {
@@ -43,7 +43,7 @@ package struct OrderedFile: Hashable, Sendable, Codable {
 
     /// Whether this very file lies there.
     func lies(at place: String) -> Bool {
-        let size = (try? FileManager.default.attributesOfItem(atPath: place))?[.size] as? Int
-        return size == bytes && (try? OrderedFile(path: path, at: place)) == self
+        let size = tryOrLog { try FileManager.default.attributesOfItem(atPath: place) }?[.size] as? Int
+        return size == bytes && tryOrLog { try OrderedFile(path: path, at: place) } == self
     }
 }

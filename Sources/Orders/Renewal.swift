@@ -33,7 +33,9 @@ package struct Renewal: Sendable {
     func place(of digest: String) -> String { "\(folder)/\(digest)" }
 
     private var mark: Mark? {
-        FileManager.default.contents(atPath: markFile).flatMap { try? JSONDecoder().decode(Mark.self, from: $0) }
+        FileManager.default.contents(atPath: markFile).flatMap { data in
+            tryOrLog { try JSONDecoder().decode(Mark.self, from: data) }
+        }
     }
 
     /// The digest of the program that starts from now on; nil for the installed one.
@@ -45,7 +47,7 @@ package struct Renewal: Sendable {
         // The one that is at work now is still needed until it ends.
         let kept = [digest, own, URL(fileURLWithPath: markFile).lastPathComponent]
         for name in try FileManager.default.contentsOfDirectory(atPath: folder) where !kept.contains(name) {
-            try? FileManager.default.removeItem(atPath: "\(folder)/\(name)")
+            tryOrLog { try FileManager.default.removeItem(atPath: "\(folder)/\(name)") }
         }
     }
 

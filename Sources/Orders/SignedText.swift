@@ -1,5 +1,6 @@
 package import Foundation
 import LibCrypto
+import Ports
 
 /// A JSON text with signatures below it, as `ssh-keygen -Y sign` makes them: one file that can be carried.
 package struct SignedText: Hashable, Sendable {
@@ -40,6 +41,7 @@ package struct SignedText: Hashable, Sendable {
     /// Reads what was signed.
     package func read<Value: Decodable>(_ type: Value.Type) throws(OrderRefusal) -> Value {
         do { return try JSONDecoder().decode(type, from: payload) } catch {
+            DebugLog.dropped(error)
             throw OrderRefusal("is no \(type) of Evenkeel, or not a whole one")
         }
     }

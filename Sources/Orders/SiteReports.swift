@@ -42,7 +42,9 @@ package struct SiteReports {
     }
 
     private static func paths(in folder: String) -> [String] {
-        ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).sorted().map { "\(folder)/\($0)" }
+        (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: folder) } ?? []).sorted().map {
+            "\(folder)/\($0)"
+        }
     }
 
     /// Unsigned reports from the time before a site had its key are passed over.
@@ -50,8 +52,9 @@ package struct SiteReports {
         let site = URL(fileURLWithPath: folder).standardizedFileURL.lastPathComponent
         var last: (rank: (Instant, Int), unsigned: String?)?
         for path in Self.paths(in: folder) where path.hasSuffix(".json") {
-            guard let data = FileManager.default.contents(atPath: path), let text = try? SignedText(file: data),
-                let report = try? text.read(SiteReport.self)
+            guard let data = FileManager.default.contents(atPath: path),
+                let text = tryOrLog({ try SignedText(file: data) }),
+                let report = tryOrLog({ try text.read(SiteReport.self) })
             else { continue }
             var isBelieved = true
             if let signers {

@@ -1,4 +1,5 @@
 import Foundation
+import Ports
 
 /// What stands before each file in a tar archive (POSIX.1-1988, `ustar`): the few fields that a bundle needs.
 struct TarHeader {
@@ -15,7 +16,9 @@ struct TarHeader {
 
     /// - Returns: nil at the archive's end, and for anything that is no plain file.
     init?(reading input: FileHandle) {
-        guard let block = try? input.read(upToCount: Self.size), block.count == Self.size else { return nil }
+        guard let block = tryOrLog({ try input.read(upToCount: Self.size) }), block.count == Self.size else {
+            return nil
+        }
         self.init(Array(block))
     }
 

@@ -54,7 +54,7 @@ struct WebCourier: OrderCourier {
     private func unchanged(_ name: String) async throws -> Data {
         let (file, tagFile) = ("\(folder)/\(name)", "\(folder)/\(name).tag")
         let known = FileManager.default.contents(atPath: file)
-        let tag = known == nil ? nil : try? String(contentsOfFile: tagFile, encoding: .utf8)
+        let tag = known == nil ? nil : tryOrLog { try String(contentsOfFile: tagFile, encoding: .utf8) }
         let answer = try await exchange(
             HTTPRequest(.GET, url + name, headers: tag.map { [("If-None-Match", $0)] } ?? [], limit: Self.patience),
             upTo: OrderFile.limit
@@ -64,7 +64,7 @@ struct WebCourier: OrderCourier {
         let text = Data(answer.bytes)
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         // The tag goes first: an old file never stands beside a new tag.
-        try? FileManager.default.removeItem(atPath: tagFile)
+        tryOrLog { try FileManager.default.removeItem(atPath: tagFile) }
         try text.write(to: URL(fileURLWithPath: file), options: .atomic)
         if let new = answer.head.headers["etag"] { try Data(new.utf8).write(to: URL(fileURLWithPath: tagFile)) }
         return text
@@ -131,7 +131,7 @@ struct WebCourier: OrderCourier {
         guard isThere || FileManager.default.createFile(atPath: path, contents: nil),
             let file = FileHandle(forWritingAtPath: path)
         else { throw Objection("\(path): cannot be written") }
-        defer { try? file.close() }
+        defer { tryOrLog { try file.close() } }
         var there = Int(try file.seekToEnd())
         let range = there > 0 ? [("Range", "bytes=\(there)-")] : []
         let request = HTTPRequest(.GET, url + name, headers: range, limit: Self.bundlePatience)

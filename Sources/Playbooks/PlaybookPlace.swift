@@ -5,7 +5,7 @@ extension Playbook {
     ///
     /// - Parameter key: what stands before the value, as `run`.
     package static func place(of value: String, under key: String, in text: String) -> (line: Int, column: Int)? {
-        guard let root = try? Yams.compose(yaml: ResolvedPlaybookText(text).own) else { return nil }
+        guard let root = tryOrLog({ try Yams.compose(yaml: ResolvedPlaybookText(text).own) }) else { return nil }
         return place(of: value, under: key, in: root)
     }
 

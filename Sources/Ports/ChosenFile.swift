@@ -19,7 +19,7 @@ package struct ChosenFile: Sendable {
     package func write(_ data: Data) throws {
         if let place { return try data.write(to: URL(fileURLWithPath: place), options: .atomic) }
         let file = try FileHandle(forWritingTo: URL(fileURLWithPath: path))
-        defer { try? file.close() }
+        defer { tryOrLog { try file.close() } }
         try file.write(contentsOf: data)
     }
 }

@@ -20,6 +20,7 @@ package enum LocalFolder {
         while let prefix = waiting.popLast() {
             let names: [String]
             do { names = try FileManager.default.contentsOfDirectory(atPath: "\(folder)/\(prefix)") } catch {
+                DebugLog.dropped(error)
                 throw Objection("\(folder)/\(prefix) cannot be read: check its permissions")
             }
             count += names.count

@@ -54,12 +54,14 @@ package struct Lookout: Sendable {
                 try Task.checkCancellation()
                 let silence = word.moment.map { " for \(DurationLabel.text(time.now.since($0)))" } ?? ""
                 tell(.interrupted(reason: "nothing was heard of the cluster\(silence)", since: word.moment))
+                DebugLog.retry("watch", reason: "the watch timed out")
                 (isLost, refusals) = (true, 0)
                 patience = time.now.since(begin) < Self.soon ? min(patience * 2, Self.mostPatience) : Self.patience
             } catch let error as ControlError {
                 guard isLost, word.moment == nil else { throw error }
                 if case .unreachable = error { refusals = 0 } else { refusals += 1 }
                 if refusals > Self.mostRefusals { throw error }
+                DebugLog.retry("watch", delay: Self.pause, error: error)
                 try await time.sleep(until: time.now + Self.pause)
             }
         }
@@ -117,8 +119,9 @@ package struct Lookout: Sendable {
             try await ask()
         } catch ControlError.unreachable {
             return word.noteFailure(askedAt: asked)
-        } catch is ControlError {
+        } catch let error as ControlError {
             // A refusal is an answer.
+            DebugLog.dropped(error)
         }
         if word.hear(of: asked, at: time.now) { tell(.answered(asked)) }
     }

@@ -71,6 +71,7 @@ package final class ServerWait: Sendable {
                 "waiting for the API server to continue \(run), for up to \(left) (Ctrl-C ends the wait)\(steps): \(error)"
         }
         if let line { note(line) }
+        DebugLog.retry("wait-for-server", delay: Self.retryInterval, error: error)
         try await time.sleep(until: now + Self.retryInterval)
     }
 }

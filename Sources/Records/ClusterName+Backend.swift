@@ -5,6 +5,6 @@ package import Ports
 extension ClusterName {
     /// Of a live cluster. kubeadm calls the context of every cluster the same.
     package init(of backend: any Backend, _ settings: SiteSettings) async {
-        self.init(settings.cluster ?? backend.clusterName, identity: try? await backend.identity())
+        self.init(settings.cluster ?? backend.clusterName, identity: await tryOrLog { try await backend.identity() })
     }
 }

@@ -25,7 +25,7 @@ package enum HandDrains {
     package static func cordoned(beside journal: String) async -> [Entry] {
         let file = StateFolder.drains(beside: journal)
         guard FileManager.default.fileExists(atPath: file),
-            let drains = try? SQLiteJournal.openForReading(path: file)
+            let drains = tryOrLog({ try SQLiteJournal.openForReading(path: file) })
         else { return [] }
         return await open(in: drains).map { node, record, wasDrained in
             Entry(node: node, who: record.startedBy, at: record.startedAt, wasDrained: wasDrained)
@@ -46,8 +46,8 @@ package enum HandDrains {
     private static func open(in drains: SQLiteJournal) async -> [(node: String, record: RunRecord, wasDrained: Bool)] {
         var seen: Set<String> = []
         var open: [(String, RunRecord, Bool)] = []
-        for record in ((try? await drains.runs()) ?? []).prefix(most) {
-            guard let story = try? await RunStory.read(record, from: drains, isLast: false),
+        for record in (await tryOrLog({ try await drains.runs() }) ?? []).prefix(most) {
+            guard let story = await tryOrLog({ try await RunStory.read(record, from: drains, isLast: false) }),
                 let node = story.plan.waves.first?.nodes.first, seen.insert(node).inserted,
                 story.rollout.cordonedNodes.contains(node)
             else { continue }

@@ -17,7 +17,7 @@ package struct LiveStanding: Codable {
     ///   - process: the one that is at work. What an earlier one has left is passed over.
     package static func read(beside journal: String, of process: Int) -> RunStanding? {
         let data = FileManager.default.contents(atPath: StateFolder.folder(of: journal) + "/" + name)
-        let live = data.flatMap { try? JSONDecoder().decode(LiveStanding.self, from: $0) }
+        let live = data.flatMap { data in tryOrLog { try JSONDecoder().decode(LiveStanding.self, from: data) } }
         return live?.process == process ? live?.standing : nil
     }
 
@@ -26,11 +26,11 @@ package struct LiveStanding: Codable {
     package static func keep(_ standings: AsyncStream<RunStanding>, beside journal: String, time: any Timepiece) async {
         let process = Int(ProcessInfo.processInfo.processIdentifier)
         for await standing in standings {
-            if let data = try? JSONEncoder().encode(LiveStanding(process: process, standing: standing)) {
-                try? StateFolder.write(data, as: name, beside: journal)
+            if let data = tryOrLog({ try JSONEncoder().encode(LiveStanding(process: process, standing: standing)) }) {
+                tryOrLog { try StateFolder.write(data, as: name, beside: journal) }
             }
             try? await time.sleep(until: time.now + pause)
         }
-        try? FileManager.default.removeItem(atPath: StateFolder.folder(of: journal) + "/" + name)
+        tryOrLog { try FileManager.default.removeItem(atPath: StateFolder.folder(of: journal) + "/" + name) }
     }
 }

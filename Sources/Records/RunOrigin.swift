@@ -1,5 +1,6 @@
 import Foundation
 import History
+import Ports
 import Terminal
 
 /// How a run was started last, kept beside its record: what goes on with it needs the same options.
@@ -25,7 +26,7 @@ package struct RunOrigin: Codable, Hashable, Sendable {
     /// - Returns: nil if the run is from a release that did not keep it.
     package static func read(beside journal: String) -> RunOrigin? {
         let data = FileManager.default.contents(atPath: StateFolder.folder(of: journal) + "/" + name)
-        return data.flatMap { try? JSONDecoder().decode(RunOrigin.self, from: $0) }
+        return data.flatMap { data in tryOrLog { try JSONDecoder().decode(RunOrigin.self, from: data) } }
     }
 
     /// The values of `--window`.
@@ -33,7 +34,7 @@ package struct RunOrigin: Codable, Hashable, Sendable {
 
     /// A run is as good without it, so a failure is none of the run's.
     package func keep(beside journal: String) {
-        try? StateFolder.write(Data(Console.json(self).utf8), as: Self.name, beside: journal)
+        tryOrLog { try StateFolder.write(Data(Console.json(self).utf8), as: Self.name, beside: journal) }
     }
 }
 

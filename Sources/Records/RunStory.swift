@@ -48,7 +48,7 @@ package struct RunStory: Sendable {
         guard FileManager.default.fileExists(atPath: file) else { return nil }
         do {
             let journal = try SQLiteJournal.openForReading(path: file)
-            defer { try? journal.close() }
+            defer { tryOrLog { try journal.close() } }
             guard let record = try await journal.lastRun() else { return nil }
             return try await read(record, from: journal, isLast: true)
         } catch HistoryError.noRuns {

@@ -36,13 +36,13 @@ package struct SkipRequest: Codable, Hashable, Sendable {
     }
 
     private static func taken(from folder: String) -> [SkipRequest] {
-        let files = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+        let files = tryOrLog { try FileManager.default.contentsOfDirectory(atPath: folder) } ?? []
         return files.filter { $0.hasPrefix(prefix) && UUID(uuidString: String($0.dropFirst(prefix.count))) != nil }
             .sorted().compactMap { file in
                 let path = "\(folder)/\(file)"
-                defer { try? FileManager.default.removeItem(atPath: path) }
-                return FileManager.default.contents(atPath: path).flatMap {
-                    try? JSONDecoder().decode(SkipRequest.self, from: $0)
+                defer { tryOrLog { try FileManager.default.removeItem(atPath: path) } }
+                return FileManager.default.contents(atPath: path).flatMap { data in
+                    tryOrLog { try JSONDecoder().decode(SkipRequest.self, from: data) }
                 }
             }
     }

@@ -1,5 +1,6 @@
 // From an address to a logged-in connection.
 package import NIOCore
+import Synchronization
 
 extension SSHConnection {
     /// Connects, checks the server's key, and logs in.
@@ -7,12 +8,14 @@ extension SSHConnection {
     /// A server that drops the connection before its banner is dialled again as `retry` says; nothing else is repeated.
     ///
     /// - Parameters:
+    ///   - node: The name of the node in the debug log. Nil if the server is not a node.
     ///   - jump: the connection through which the server is reached; nil for TCP from here. It may itself go through
     ///     another one. Closing it ends this connection, not the other way round.
     ///   - program: carries the connection where libssh2 and the server have no algorithm in common; nil for none.
     /// - Throws: ``SSHError``, or `CancellationError` when the task is cancelled. Nothing stays open then.
     package static func connect(
         to endpoint: SSHEndpoint,
+        node: String? = nil,
         credentials: [SSHCredential],
         hostKeys: HostKeyPolicy,
         timeouts: SSHTimeouts = SSHTimeouts(),
@@ -23,13 +26,20 @@ extension SSHConnection {
     ) async throws -> SSHConnection {
         let login = try Credentials(credentials)
         let route = Route(endpoint: endpoint, timeouts: timeouts, jump: jump, loop: jump?.loop ?? group.next())
+        let log = SSHLog(endpoint: endpoint, node: node)
         var attempt = 1
         while true {
             do {
                 try Task.checkCancellation()
-                return try await dial(route, login: login, hostKeys: hostKeys, program: program)
+                let connection = try await log.measure("connect", ["jump": jump?.endpoint.description]) {
+                    try await dial(route, login: login, hostKeys: hostKeys, program: program)
+                }
+                connection.node.withLock { $0 = node }
+                return connection
             } catch let error as SSHError where error.isRetryable && attempt < retry.attempts {
-                try await retry.clock.sleep(for: retry.pause(afterAttempt: attempt))
+                let delay = retry.pause(afterAttempt: attempt)
+                log.retry(attempt: attempt, delay: delay, error: error)
+                try await retry.clock.sleep(for: delay)
                 attempt += 1
             }
         }

@@ -13,6 +13,8 @@ package final class SSHConnection: Sendable {
     private let closed: EventLoopFuture<Void>
     private let isClosed = Atomic<Bool>(false)
     private let lastID = Atomic<UInt64>(0)
+    /// The name of the node in the debug log. Nil if the server is not a node.
+    let node = Mutex<String?>(nil)
 
     /// To be made on the engine's event loop.
     ///
@@ -30,10 +32,13 @@ package final class SSHConnection: Sendable {
     /// Whether the connection still stands, as far as this side knows.
     package var isOpen: Bool { !isClosed.load(ordering: .acquiring) }
 
+    var log: SSHLog { SSHLog(endpoint: endpoint, node: node.withLock { $0 }) }
+
     /// Runs a command and waits for its end.
     ///
     /// - Parameters:
     ///   - command: handed to the user's shell on the server as it is.
+    ///   - purpose: What the debug log shows in place of the command, which can contain secrets.
     ///   - standardInput: what the command reads; its input then ends.
     ///   - timeout: counted from this call. When it passes, the channel is closed; what the command does then is up to it.
     ///   - outputLimit: bytes kept of each output stream, half from its head and half from its tail.
@@ -42,13 +47,20 @@ package final class SSHConnection: Sendable {
     /// - Throws: ``SSHError``, or `CancellationError` when the task is cancelled.
     package func execute(
         _ command: String,
+        purpose: String? = nil,
         standardInput: ByteBuffer = ByteBuffer(),
         timeout: Duration? = nil,
         outputLimit: Int = 1_048_576,
         onOutput: (@Sendable (SSHOutput) -> Void)? = nil
     ) async throws -> SSHCommandResult {
-        let id = nextID()
         let request = CommandRequest(line: command, input: standardInput, outputLimit: outputLimit, onOutput: onOutput)
+        return try await log.measure("command", ["purpose": purpose], outcome: { ["exit": $0.exit.logText] }) {
+            try await send(request, timeout: timeout)
+        }
+    }
+
+    private func send(_ request: CommandRequest, timeout: Duration?) async throws -> SSHCommandResult {
+        let id = nextID()
         return try await perform { [endpoint] engine, promise in
             engine.start(
                 Command(id: id, endpoint: endpoint, request: request, promise: promise),
@@ -63,6 +75,7 @@ package final class SSHConnection: Sendable {
     /// Runs a command with text as its standard input.
     package func execute(
         _ command: String,
+        purpose: String? = nil,
         standardInput: String,
         timeout: Duration? = nil,
         outputLimit: Int = 1_048_576,
@@ -70,6 +83,7 @@ package final class SSHConnection: Sendable {
     ) async throws -> SSHCommandResult {
         try await execute(
             command,
+            purpose: purpose,
             standardInput: ByteBuffer(string: standardInput),
             timeout: timeout,
             outputLimit: outputLimit,
@@ -79,6 +93,7 @@ package final class SSHConnection: Sendable {
 
     /// Ends all that runs here, tells the server, and closes the connection. Closing twice is fine.
     package func close() async {
+        if isOpen { log.record("disconnect") }
         let engine = engine
         loop.execute { engine.value.leave() }
         // This future never fails.

@@ -1,5 +1,6 @@
 package import NIOCore
 import NIOPosix
+import Ports
 
 /// A small HTTP server for pages that people and programs only read: one request to a connection.
 package struct PageServer: Sendable {
@@ -42,7 +43,7 @@ package struct PageServer: Sendable {
             try await withThrowingDiscardingTaskGroup { group in
                 for try await channel in connections {
                     // A client that goes away harms nobody.
-                    group.addTask { try? await Self.answer(try await open(channel), answer) }
+                    group.addTask { await tryOrLog { try await Self.answer(try await open(channel), answer) } }
                 }
             }
         }

@@ -69,6 +69,7 @@ extension SwarmCluster {
         if answer.status == 404 { return nil }
         guard answer.isSuccess else { throw ControlError.unexpected("GET \(path): \(answer.message)") }
         do { return try JSONValue(answer.body) } catch {
+            DebugLog.dropped(error)
             throw ControlError.unexpected("GET \(path): the engine answered no JSON")
         }
     }
@@ -157,8 +158,10 @@ extension SwarmCluster {
     }
 
     func persist<Value>(_ body: () async throws -> Value) async throws -> Value {
-        for _ in 0..<30 {
-            do { return try await body() } catch is Conflict { continue }
+        for attempt in 1...30 {
+            do { return try await body() } catch let conflict as Conflict {
+                DebugLog.retry("docker", attempt: attempt, error: conflict)
+            }
         }
         throw ControlError.unreachable("the swarm changes faster than it can be written to")
     }

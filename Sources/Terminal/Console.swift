@@ -36,7 +36,7 @@ package enum Console {
     /// Characters for standard error as they are.
     /// A terminal that is gone must not end a run.
     @Sendable package static func write(_ text: String) {
-        try? FileHandle.standardError.write(contentsOf: Data(text.utf8))
+        tryOrLog { try FileHandle.standardError.write(contentsOf: Data(text.utf8)) }
     }
 
     /// Whether results may carry colour: a terminal, and nobody asked for none (no-color.org).
@@ -44,12 +44,17 @@ package enum Console {
 
     /// The size of the terminal behind standard error; nil where there is none, or none that may be drawn on.
     @Sendable package static func liveTerminal() -> TerminalSize? {
+        // The lines of the debug log would break a table that is drawn in place.
+        LogDestination.current?.isTerminal == true ? nil : errorTerminalSize
+    }
+
+    private static var errorTerminalSize: TerminalSize? {
         guard isatty(2) == 1, !refusesControl else { return nil }
         return terminalSize(of: 2) ?? TerminalSize(columns: 80, rows: 24)
     }
 
     /// How wide a result's tables may be: as the terminal that shows them, or as a file is read well.
-    package static var resultWidth: Int { isatty(1) == 1 ? liveTerminal()?.columns ?? 120 : 120 }
+    package static var resultWidth: Int { isatty(1) == 1 ? errorTerminalSize?.columns ?? 120 : 120 }
 
     /// How wide a screen of text and tables is.
     package static var screenWidth: Int { isatty(1) == 1 ? max(60, terminalSize(of: 1)?.columns ?? 100) : 100 }

@@ -34,7 +34,7 @@ package struct SnapshotFile: Sendable {
             if isStandardOutput {
                 _ = try FileDescriptor.standardOutput.writeAll(data)
             } else if isSecret, let place = ChosenFile(path).place {
-                try? FileManager.default.removeItem(atPath: place)
+                tryOrLog { try FileManager.default.removeItem(atPath: place) }
                 let file = try FileDescriptor.open(
                     FilePath(place),
                     .writeOnly,

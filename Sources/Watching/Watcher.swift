@@ -84,6 +84,7 @@ package actor Watcher {
                 try await close()
                 if !hasLooked { throw error }
                 tell(.blind(reason: "\(error)"))
+                DebugLog.retry("watch", delay: Self.pause, error: error)
                 try await time.sleep(until: time.now + Self.pause)
             }
         }
@@ -117,7 +118,7 @@ package actor Watcher {
     /// Whoever ends the watcher does not wait for a cluster that is silent.
     private func answersSoon(_ ask: @escaping @Sendable () async throws -> Void) async -> Bool {
         await withTaskGroup(of: Bool.self) { group in
-            group.addTask { (try? await ask()) != nil }
+            group.addTask { await tryOrLog { try await ask() } != nil }
             group.addTask { [time] in
                 try? await time.sleep(until: time.now + Self.pause)
                 return false

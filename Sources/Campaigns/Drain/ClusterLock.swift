@@ -16,7 +16,7 @@ extension Backend {
             try await releaseLease(holder: holder)
             return value
         } catch {
-            try? await releaseLease(holder: holder)
+            await tryOrLog { try await releaseLease(holder: holder) }
             throw error
         }
     }

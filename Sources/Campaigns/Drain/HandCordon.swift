@@ -94,7 +94,7 @@ package struct HandCordon {
         let outcome = try await backend.uncordon(node: name, cordonedBy: wanted)
         // What a drain had it show; some may do the one and not the other.
         if case .uncordoned = outcome, node?.showsMaintenance == true {
-            try? await backend.announcer?.show([], on: name)
+            await tryOrLog { try await backend.announcer?.show([], on: name) }
         }
         return try await endOffMark(on: node, of: wanted, after: state(name, outcome))
     }
@@ -113,7 +113,7 @@ package struct HandCordon {
         _ wanted: String?
     ) async throws -> NodeState {
         let outcome = try await backend.uncordon(node: name, cordonedBy: owner)
-        if node?.showsMaintenance == true { try? await backend.announcer?.show([], on: name) }
+        if node?.showsMaintenance == true { await tryOrLog { try await backend.announcer?.show([], on: name) } }
         var result = state(name, outcome)
         if case .nothingToDo = outcome {
             result.changed = true

@@ -73,6 +73,6 @@ package struct OffClaim: Hashable, Sendable {
     }
 
     private static func isFound(_ host: String) -> Bool {
-        (try? SocketAddress.makeAddressResolvingHost(host, port: 22)) != nil
+        tryOrLog { try SocketAddress.makeAddressResolvingHost(host, port: 22) } != nil
     }
 }

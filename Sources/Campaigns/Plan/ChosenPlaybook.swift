@@ -103,9 +103,11 @@ extension AttachedPlaybook {
     func changeNote(wayOut: String?) -> String? {
         let path = URL(fileURLWithPath: plannedFile.path).resolvingSymlinksInPath().path
         // The playbook may have come from a pipe, which nobody must read again.
-        guard let type = try? FileManager.default.attributesOfItem(atPath: path)[.type] as? FileAttributeType,
+        guard
+            let type = tryOrLog({ try FileManager.default.attributesOfItem(atPath: path)[.type] as? FileAttributeType }
+            ),
             type == .typeRegular, let data = FileManager.default.contents(atPath: path),
-            (try? PlaybookFile(file: path, text: WrittenText.decode(data, of: path)))?.text != text
+            tryOrLog({ try PlaybookFile(file: path, text: WrittenText.decode(data, of: path)) })?.text != text
         else { return nil }
         let way = wayOut.map { "end this run with `\($0)`, then plan again" } ?? "plan again"
         return "\(file) has changed since the plan was made: this run uses the playbook in its plan; "

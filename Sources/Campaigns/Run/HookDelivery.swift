@@ -16,11 +16,19 @@ struct HookDelivery: Sendable {
     @discardableResult
     func deliver(_ message: HookRunner.Message, to hook: HookSettings) async -> Bool {
         let body: any Encodable = hook.body?.filled(with: message.values) ?? message
-        guard let json = try? Console.json(body) else { return false }
+        guard let json = tryOrLog({ try Console.json(body) }) else { return false }
         var trouble = ""
         for attempt in 0...hook.retries {
-            if attempt > 0, (try? await time.sleep(until: time.now + .seconds(1 << min(attempt - 1, 4)))) == nil {
-                return false
+            if attempt > 0 {
+                let delay = Duration.seconds(1 << min(attempt - 1, 4))
+                DebugLog.retry(
+                    "hook",
+                    attempt: attempt,
+                    delay: delay,
+                    reason: "the hook failed",
+                    ["event": "\(message.event)"]
+                )
+                guard (try? await time.sleep(until: time.now + delay)) != nil else { return false }
             }
             guard let failure = await failure(of: hook, json) else { return true }
             trouble = failure
@@ -42,7 +50,8 @@ struct HookDelivery: Sendable {
                     url,
                     headers: [("Content-Type", "application/json")],
                     body: Array(json.utf8),
-                    limit: hook.timeout
+                    limit: hook.timeout,
+                    logLabel: HTTPLogLabel("hook")
                 )
                 let proxy = URL(string: url).flatMap {
                     WebProxy.named(for: $0, in: ProcessInfo.processInfo.environment)

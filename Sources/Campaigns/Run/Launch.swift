@@ -164,13 +164,15 @@ package struct Launch: Sendable {
 
     /// What a notice says of a run that has ended or halted.
     private func ending(of run: PreparedRun, at site: RunSite, isOver: Bool) async -> HookRunner.Ending? {
-        let report = try? await ReportSource.report(
-            on: run.choice.record,
-            run.choice.plan,
-            from: site.journal,
-            observationsBeside: site.journal.file,
-            at: SystemTime().now
-        )
+        let report = await tryOrLog {
+            try await ReportSource.report(
+                on: run.choice.record,
+                run.choice.plan,
+                from: site.journal,
+                observationsBeside: site.journal.file,
+                at: SystemTime().now
+            )
+        }
         return (report?.facts).map { report in
             HookRunner.Ending(
                 nodesDone: report.totals.returned,
@@ -320,10 +322,10 @@ package struct Launch: Sendable {
     private func successor(in run: PreparedRun, at site: RunSite, after error: any Error) async -> String? {
         // It would be waited for in vain.
         if case ControlError.unreachable = error { return nil }
-        let lock = try? await site.backend.lock()
-        var stored = try? await site.backend.store?.storedCampaign()
-        if let kept = stored.flatMap({ try? KeptCampaign(text: $0.text) }),
-            (try? await kept.isLatest(in: site.journal)) == true
+        let lock = await tryOrLog { try await site.backend.lock() }
+        var stored = await tryOrLog { try await site.backend.store?.storedCampaign() }
+        if let kept = stored.flatMap({ stored in tryOrLog { try KeptCampaign(text: stored.text) } }),
+            await tryOrLog({ try await kept.isLatest(in: site.journal) }) == true
         {
             // It may name the holder that this machine was before the folder moved.
             stored = nil

@@ -16,7 +16,7 @@ extension LaunchAim {
     package func serverWait(state: String?, cluster: String?) async -> ServerWait? {
         for file in StateFolder.journals(state: state) {
             // A journal that cannot be read is reported later, when the run opens it.
-            guard let story = try? await Self.lastRun(in: file), story.isStopped else { continue }
+            guard let story = await tryOrLog({ try await Self.lastRun(in: file) }), story.isStopped else { continue }
             if state == nil, let cluster, story.record.cluster != cluster { continue }
             if case .carryOut(let source) = self, source.text != story.record.plan { continue }
             return ServerWait(run: story.record.id, steps: story.rollout.unfinishedSteps, time: SystemTime()) {
@@ -28,7 +28,7 @@ extension LaunchAim {
 
     private static func lastRun(in file: String) async throws -> RunStory? {
         let journal = try SQLiteJournal.openForReading(path: file)
-        defer { try? journal.close() }
+        defer { tryOrLog { try journal.close() } }
         guard let record = try await journal.runs().first else { return nil }
         return try await RunStory.read(record, from: journal, isLast: true)
     }

@@ -37,7 +37,7 @@ package struct NodeSkip {
         let end = ContinuousClock.now + Self.patience
         while FileManager.default.fileExists(atPath: file) {
             guard ContinuousClock.now < end else {
-                try? FileManager.default.removeItem(atPath: file)
+                tryOrLog { try FileManager.default.removeItem(atPath: file) }
                 throw CommandFailure("the run does not answer: see `evenkeel status`")
             }
             try await ContinuousClock().sleep(for: .milliseconds(100))

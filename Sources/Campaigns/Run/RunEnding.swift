@@ -80,8 +80,8 @@ struct RunEnding {
     private func stillCordoned(_ left: [(node: String, reason: String)]) async -> [(node: String, reason: String)] {
         var cordoned: [(node: String, reason: String)] = []
         for (node, reason) in left {
-            if let seen = try? await site.backend.readNode(node), !seen.unschedulable {
-                Console.note("evenkeel: \(node) is not cordoned any more, but look at it: \(reason)")
+            if let seen = await tryOrLog({ try await site.backend.readNode(node) }), !seen.unschedulable {
+                Console.note("evenkeel: \(node) is not cordoned any more, but check it: \(reason)")
             } else {
                 cordoned.append((node, reason))
             }

@@ -39,7 +39,7 @@ struct RunSite {
     /// A run that has begun goes on: its playbook may install the nodes again, which gives them other UIDs.
     private static func requireOwnNodes(_ source: PlanSource, in cluster: Cluster, record file: String) async throws {
         do { try source.plan.requireOwnNodes(in: cluster) } catch {
-            let last = try? await SQLiteJournal.openForReading(path: file).lastRun()
+            let last = await tryOrLog { try await SQLiteJournal.openForReading(path: file).lastRun() }
             if last?.plan != source.text { throw error }
         }
     }

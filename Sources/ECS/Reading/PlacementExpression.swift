@@ -1,4 +1,5 @@
 import Foundation
+import Ports
 
 /// A `memberOf` constraint in ECS's cluster query language, judged for one host.
 ///
@@ -152,7 +153,7 @@ struct PlacementExpression {
             case "==": return value == wanted
             case "!=": return value != wanted
             case "=~", "!~":
-                guard let pattern = try? Regex(wanted) else { return nil }
+                guard let pattern = tryOrLog({ try Regex(wanted) }) else { return nil }
                 return (value.wholeMatch(of: pattern) != nil) == (sign == "=~")
             default:
                 let order = value.compare(wanted, options: .numeric)

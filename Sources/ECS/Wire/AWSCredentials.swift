@@ -1,5 +1,6 @@
 package import ClusterModel
 import Foundation
+import Ports
 
 /// What AWS knows somebody by.
 package struct AWSCredentials: Hashable, Sendable {
@@ -23,7 +24,7 @@ package struct AWSCredentials: Hashable, Sendable {
             var Token: String?
             var Expiration: String?
         }
-        guard let answer = try? JSONDecoder().decode(Answer.self, from: json) else { return nil }
+        guard let answer = tryOrLog({ try JSONDecoder().decode(Answer.self, from: json) }) else { return nil }
         self.init(
             keyID: answer.AccessKeyId,
             secret: answer.SecretAccessKey,

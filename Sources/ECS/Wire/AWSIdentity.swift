@@ -116,7 +116,7 @@ package actor AWSIdentity {
         guard let root = URL(string: "http://169.254.169.254/latest/") else { return nil }
         let ttl = ["X-aws-ec2-metadata-token-ttl-seconds": "300"]
         let ask = WebRequest("PUT", root.appending(path: "api/token"), headers: ttl, limit: .seconds(1))
-        guard let token = try? await carrier.carry(ask), token.isSuccess else { return nil }
+        guard let token = await tryOrLog({ try await carrier.carry(ask) }), token.isSuccess else { return nil }
         let headers = ["X-aws-ec2-metadata-token": token.text]
         let roles = root.appending(path: "meta-data/iam/security-credentials/")
         let role = try await carrier.carry(WebRequest("GET", roles, headers: headers, limit: .seconds(5)))

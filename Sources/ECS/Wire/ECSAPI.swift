@@ -26,6 +26,7 @@ package struct ECSAPI: Sendable {
     func call<Answer: Decodable>(_ operation: String, _ question: ECSQuestion) async throws -> Answer {
         let answer = try await send(operation, question)
         do { return try JSONDecoder().decode(Answer.self, from: answer) } catch {
+            DebugLog.dropped(error)
             throw ControlError.unexpected("\(operation): AWS answered something else than expected")
         }
     }
@@ -39,7 +40,9 @@ package struct ECSAPI: Sendable {
         let body = try encoder.encode(question)
         let end = time.now + Self.patience
         var pause: Duration = .milliseconds(500)
+        var attempt = 0
         while true {
+            attempt += 1
             let trouble: ControlError
             do {
                 let answer = try await exchange(operation, body)
@@ -50,12 +53,14 @@ package struct ECSAPI: Sendable {
             } catch let error as ControlError {
                 throw error
             } catch {
+                DebugLog.dropped(error)
                 try Task.checkCancellation()
                 trouble = .unreachable(
                     "\(endpoint.host() ?? "AWS") does not answer: is it reachable from here, or through a proxy?"
                 )
             }
             if time.now + pause > end { throw trouble }
+            DebugLog.retry("ecs", attempt: attempt, delay: pause, error: trouble, ["purpose": operation])
             try await time.sleep(until: time.now + pause)
             pause = min(pause * 2, .seconds(8))
         }
@@ -109,7 +114,7 @@ struct ECSRefusal {
             var message: String?
             var Message: String?
         }
-        let words = try? JSONDecoder().decode(Words.self, from: answer.body)
+        let words = tryOrLog { try JSONDecoder().decode(Words.self, from: answer.body) }
         // As `com.amazonaws.ecs#ClusterNotFoundException`.
         let type = words?.__type?.split(separator: "#").last.map(String.init) ?? "status \(answer.status)"
         let text = words?.message ?? words?.Message ?? type

@@ -57,7 +57,7 @@ extension SiteOptions {
         guard swarm(settings) == nil, compose(settings) == nil, ecs(settings) == nil else { return nil }
         if kubeconfig == nil, !settings.kubernetes.via.isEmpty { return context ?? settings.kubernetes.context }
         // The connection reports a kubeconfig that cannot be read.
-        return try? localKubeconfig(settings).config.context
+        return tryOrLog { try localKubeconfig(settings).config.context }
     }
 
     /// Does `body` with a backend, which is closed afterwards.
@@ -76,7 +76,7 @@ extension SiteOptions {
             try await backend.shutdown()
             return value
         } catch {
-            try? await backend.shutdown()
+            await tryOrLog { try await backend.shutdown() }
             throw error
         }
     }

@@ -96,7 +96,7 @@ struct BalancerCommands: Balancer {
             return try await LocalCommand.failure(of: script, variables: ["HOST": host], timeout: Self.limit)
         }
         let command = "HOST=\(ShellWords.quoted(host)) sh -c \(ShellWords.quoted(script))"
-        let result = try await shell.run(command, on: machine, timeout: Self.limit)
+        let result = try await shell.run(command, purpose: "load balancer command", on: machine, timeout: Self.limit)
         if result.succeeded { return nil }
         let words = result.standardOutput.text + result.standardError.text
         return "\(machine.node): \(words.split(whereSeparator: \.isNewline).last.map(String.init) ?? "it failed")"

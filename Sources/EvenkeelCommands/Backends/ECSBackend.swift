@@ -57,7 +57,8 @@ private struct AWSCarrier: WebCarrier {
             request.url.absoluteString,
             headers: request.headers.map { ($0.key, $0.value) } + [("User-Agent", "evenkeel")],
             body: request.body.isEmpty ? nil : Array(request.body),
-            limit: request.limit
+            limit: request.limit,
+            logLabel: HTTPLogLabel("ecs", purpose: request.headers["X-Amz-Target"] ?? "get credentials")
         )
         let client = HTTPClient(.asking(trusting: authorities, by: proxy))
         let answer = try await client.exchange(message, upTo: Self.bodyLimit)

@@ -59,7 +59,7 @@ struct DemoCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await Failures.reporting {
-            if swarm { return try await SwarmDemo(runOptions: runOptions).run() }
+            if swarm { return try await SwarmDemo(runOptions: runOptions + LogDestination.childArguments).run() }
             let record = keep.map { URL(fileURLWithPath: $0).path }
             if let record { try await Self.refuseOpenRun(in: record) }
             let folder = try DemoFolder()
@@ -92,7 +92,9 @@ struct DemoCommand: AsyncParsableCommand {
 
     /// An interrupted demo leaves a run whose cluster is gone: it cannot be resumed, and would keep a new one from starting.
     private static func refuseOpenRun(in record: String) async throws {
-        guard let journal = try? RecordPlace(state: record).journal(), let last = try await journal.runs().first else {
+        guard let journal = tryOrLog({ try RecordPlace(state: record).journal() }),
+            let last = try await journal.runs().first
+        else {
             return
         }
         let story = try await RunStory.read(last, from: journal, isLast: true)
@@ -133,7 +135,8 @@ struct DemoTour: Sendable {
     private func step(_ arguments: [String], into file: String? = nil) async throws {
         if file == nil { Console.note("$ \(ShellWords.command(arguments))") }
         let output = file.map(folder.path)
-        let succeeded = try await Subprogram.evenkeel(arguments, in: folder.root, output: output)
+        let words = LogDestination.childArguments + arguments
+        let succeeded = try await Subprogram.evenkeel(words, in: folder.root, output: output)
         if !succeeded { throw CommandFailure("the demo ended early: evenkeel \(arguments[0]) failed") }
     }
 }

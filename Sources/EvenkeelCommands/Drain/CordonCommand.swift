@@ -2,6 +2,7 @@ import ArgumentParser
 import Campaigns
 import NodeAccess
 import Playbooks
+import Ports
 import Terminal
 
 struct CordonCommand: AsyncParsableCommand {
@@ -85,7 +86,7 @@ struct UncordonCommand: AsyncParsableCommand {
         try await Failures.reporting {
             let settings = try site.settings()
             try await site.withBackend(settings) { backend in
-                let steps = (try? SSHAccess(settings, site)).map {
+                let steps = tryOrLog { try SSHAccess(settings, site) }.map {
                     StepCheck($0, become: settings.ssh.become, sudoPassword: nil)
                 }
                 let hand = HandCordon(backend, dryRun: change.dryRun, steps: steps)

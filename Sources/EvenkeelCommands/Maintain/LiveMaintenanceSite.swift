@@ -89,7 +89,10 @@ final class LiveMaintenanceSite: MaintenanceSite {
     private static func copy(in backend: any Backend) async throws -> KeptCampaign? {
         do {
             guard let stored = try await backend.store?.storedCampaign() else { return nil }
-            do { return try KeptCampaign(text: stored.text) } catch { throw ExecutionError.unreadableCopy }
+            do { return try KeptCampaign(text: stored.text) } catch {
+                DebugLog.dropped(error)
+                throw ExecutionError.unreadableCopy
+            }
         } catch ControlError.denied {
             return nil
         }

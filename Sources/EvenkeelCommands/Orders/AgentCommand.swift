@@ -123,7 +123,9 @@ struct AgentCommand: AsyncParsableCommand {
         do { return try await site.withBackend(settings) { try await Self.cluster(of: $0, settings) } } catch
             where !trial && !Task.isCancelled
         {
-            let runs = site.localClusterName(settings).flatMap { try? service.runs(on: ClusterName($0)) }
+            let runs = site.localClusterName(settings).flatMap { name in
+                tryOrLog { try service.runs(on: ClusterName(name)) }
+            }
             guard var last = try known ?? runs.flatMap(AgentCluster.last(in:)) else { throw error }
             last.trouble = "\(error)"
             return last

@@ -180,7 +180,7 @@ extension PlanningCommand {
             }
             return
         }
-        let typed = snapshot.cluster.contains("-") ? nil : Array(CommandLine.arguments.dropFirst())
+        let typed = snapshot.cluster.contains("-") ? nil : Evenkeel.arguments.others
         let next = options.save.map { NextStep.run(file: $0, options: runOptions) } ?? .save(arguments: typed)
         try detail.show(document, next, assumptions: measured.assumptions)
     }

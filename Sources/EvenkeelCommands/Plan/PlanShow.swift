@@ -2,6 +2,7 @@ import ArgumentParser
 import Execution
 import Foundation
 import Planning
+import Ports
 import Records
 import Screens
 import Terminal
@@ -31,7 +32,8 @@ struct PlanShow: AsyncParsableCommand {
         try await Failures.reporting {
             let source = try PlanSource.read(file)
             // Notes that somebody has spoilt do not make a plan less right.
-            let notes = (try? JSONDecoder().decode(PlanNotes.self, from: Data(source.text.utf8))) ?? PlanNotes()
+            let notes =
+                tryOrLog { try JSONDecoder().decode(PlanNotes.self, from: Data(source.text.utf8)) } ?? PlanNotes()
             let next = NextStep.run(file: file, options: notes.runOptions ?? [])
             try detail.show(PlanDocument(plan: source.plan, notes: notes), next)
             guard scripts, detail.output == .text else { return }

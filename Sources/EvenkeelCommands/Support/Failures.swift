@@ -1,4 +1,5 @@
 import ArgumentParser
+import Foundation
 import Ports
 import Terminal
 
@@ -19,8 +20,18 @@ enum Failures {
         } catch is CancellationError {
             throw ExitCode(ExitStatus.interrupted.rawValue)
         } catch {
-            Console.note("evenkeel: \(error)")
+            DebugLog.record("command", "failed", error: error)
+            Console.note("evenkeel: \(message(for: error))")
             throw ExitCode(ExitStatus.failed.rawValue)
         }
+    }
+
+    /// Errors that a user can cause have a description, or come from the operating system. Any other error is a bug.
+    static func message(for error: any Error) -> String {
+        let isFromSystem = error is CocoaError || error is POSIXError
+        let isFromCoding = error is DecodingError || error is EncodingError
+        if isFromSystem || !isFromCoding && type(of: error) is any CustomStringConvertible.Type { return "\(error)" }
+        return
+            "unexpected error: \(error): this is a bug in Evenkeel: run the command again with --debug, and report it with the log"
     }
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Playbooks
+import Ports
 
 /// Names the commands whose flags a ``TableOptions`` has.
 protocol TableScope: Sendable {
@@ -87,7 +88,7 @@ struct TableOptions<Scope: TableScope>: ParsableArguments, CustomReflectable {
 
     /// Those that were given and that only some systems can follow.
     var systemOptions: [SystemOption] {
-        let policy = (try? policy(over: PolicySettings())) ?? PolicySettings()
+        let policy = tryOrLog { try self.policy(over: PolicySettings()) } ?? PolicySettings()
         return given.compactMap { row, _ in
             row.option.systems(policy).map { SystemOption(name: "--\(row.flag.name)", systems: $0) }
         }

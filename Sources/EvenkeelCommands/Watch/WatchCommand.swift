@@ -155,6 +155,7 @@ private struct WatchLock: ~Copyable {
         do {
             lock = try RunLock(journal: path)
         } catch {
+            DebugLog.dropped(error)
             throw CommandFailure(
                 "\(path): another `evenkeel watch` records into it: stop that one, or name another --state-dir"
             )

@@ -89,7 +89,7 @@ package struct OffNodeDrain: Sendable {
     }
 
     private func stop() async -> OffNodeDrainStop {
-        let (left, volumes) = (try? await control.remains(on: node.name)) ?? ([], 0)
+        let (left, volumes) = await tryOrLog { try await control.remains(on: node.name) } ?? ([], 0)
         let names = left.prefix(5).map { "\($0.id)" }.joined(separator: ", ")
         let what =
             left.isEmpty ? "\(volumes.counted("volume")) still attached" : "\(left.count.counted("pod")) left: \(names)"

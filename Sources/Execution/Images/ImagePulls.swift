@@ -114,7 +114,9 @@ package final class ImagePulls: Sendable {
     }
 
     private func prepare(_ passage: Passage) async {
-        guard let target = targets[passage.to], let images = try? await source.images(of: passage.workload) else {
+        guard let target = targets[passage.to],
+            let images = await tryOrLog({ try await source.images(of: passage.workload) })
+        else {
             return
         }
         let name = "\(passage.workload.namespace)/\(passage.workload.name)"
@@ -124,7 +126,7 @@ package final class ImagePulls: Sendable {
         let start = time.now
         var pulled = 0
         for image in images.names {
-            switch try? await puller.pull(image, on: target) {
+            switch await tryOrLog({ try await puller.pull(image, on: target) }) {
             case .pulled: pulled += 1
             case .failed(let reason):
                 tellOnce("failure", "\(passage.to): \(image) was not pulled beforehand: \(reason)")

@@ -15,7 +15,7 @@ package struct NodeNotices: Sendable {
     ///   - showsSigns: whether nodes show what is done to them; nil for what the cluster's release is made for.
     package init(of run: String, by announcer: (any NodeAnnouncer)?, showsSigns: Bool? = nil, time: any Timepiece) {
         self.run = run
-        outbox = Outbox(time: time) { notice in try? await announcer?.announce(notice) }
+        outbox = Outbox(time: time) { notice in await tryOrLog { try await announcer?.announce(notice) } }
         guard let announcer else {
             signs = nil
             return

@@ -42,6 +42,7 @@ final class SignKeeper: Sendable {
                 state.withLock { $0.isRefused = true }
                 return
             } catch {
+                DebugLog.dropped(error)
                 if Task.isCancelled { return }
             }
         }
@@ -52,7 +53,7 @@ final class SignKeeper: Sendable {
         let (isServed, isRefused) = state.withLock { ($0.isServed, $0.isRefused) }
         if isRefused { return false }
         if isServed == true { return true }
-        guard let answer = try? await announcer.hasSigns() else { return false }
+        guard let answer = await tryOrLog({ try await announcer.hasSigns() }) else { return false }
         state.withLock { $0.isServed = answer }
         return answer
     }

@@ -59,6 +59,6 @@ extension Plan {
             plan.waves[index].moves = []
             plan.waves[index].budgets = []
         }
-        return try? plan.text()
+        return tryOrLog { try plan.text() }
     }
 }

@@ -22,6 +22,7 @@ package enum TakeOver {
         }
         let state: KeptCampaign
         do { state = try KeptCampaign(text: stored.text) } catch {
+            DebugLog.dropped(error)
             throw Objection("\(store.place): cannot be read: was it edited by hand?")
         }
         if try await state.isLatest(in: journal) {
@@ -40,8 +41,8 @@ package enum TakeOver {
         in journal: any SharedJournal,
         note: (String) -> Void
     ) async throws -> Bool {
-        guard let last, !last.isOver, let stored = try? await store.storedCampaign(),
-            let state = try? KeptCampaign(text: stored.text), state.endedRuns.contains(last.record.id)
+        guard let last, !last.isOver, let stored = await tryOrLog({ try await store.storedCampaign() }),
+            let state = tryOrLog({ try KeptCampaign(text: stored.text) }), state.endedRuns.contains(last.record.id)
         else { return false }
         if let term = state.term, state.run.id == last.record.id {
             try await journal.note(state.run, story: state.story, of: term, until: state.savedAt)
@@ -65,7 +66,9 @@ package enum TakeOver {
         if let lock, lock.holder != holder, lock.holder.hasPrefix("\(run) ") {
             return lock.holder.split(separator: " ").dropFirst().first.map(String.init)
         }
-        guard let state = stored.flatMap({ try? KeptCampaign(text: $0.text) }) else { return nil }
+        guard let state = stored.flatMap({ stored in tryOrLog { try KeptCampaign(text: stored.text) } }) else {
+            return nil
+        }
         return state.run.id == run && !state.isWritten(by: holder) ? state.who : nil
     }
 
@@ -75,8 +78,8 @@ package enum TakeOver {
     package static func requireNoneLeft(in cluster: Cluster, _ backend: any Backend) async throws {
         // One that is at work keeps the others out by its lease.
         if let lock = try await backend.lock(), !lock.isExpired { return }
-        guard let stored = try? await backend.store?.storedCampaign() else { return }
-        guard let left = try? KeptCampaign(text: stored.text) else { throw ExecutionError.unreadableCopy }
+        guard let stored = await tryOrLog({ try await backend.store?.storedCampaign() }) else { return }
+        guard let left = tryOrLog({ try KeptCampaign(text: stored.text) }) else { throw ExecutionError.unreadableCopy }
         if left.isOver { return }
         let out = cluster.nodes.filter { $0.unschedulable && $0.cordonOwner == left.run.id }.map(\.name)
         if out.isEmpty { return }

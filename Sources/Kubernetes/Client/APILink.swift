@@ -83,6 +83,7 @@ final class APILink: Sendable {
             let answer = try await send(client, message)
             if isStranger(answer), config.withholdsCredentials { throw credentialsWithheld }
             guard isStranger(answer), credential != nil || config.tokenFile != nil else { return answer }
+            DebugLog.retry("kubernetes", attempt: 1, reason: "the credentials were rejected")
             if let credential { await plugin?.forget(credential) }
             let (secondClient, secondMessage, _) = try await prepare(request)
             return try await send(secondClient, secondMessage)
@@ -114,7 +115,8 @@ final class APILink: Sendable {
             headers: headers,
             body: request.json.map { Array($0.utf8) },
             limit: request.timeout,
-            takesGzip: request.takesGzip
+            takesGzip: request.takesGzip,
+            logLabel: HTTPLogLabel("kubernetes", path: request.path, isWatch: request.path.contains("watch="))
         )
         var way = way
         if let identity = credential?.identity { way.identity = identity }
@@ -134,14 +136,14 @@ final class APILink: Sendable {
         get async {
             // A plugin may have a certificate of its own.
             guard root.hasPrefix("https"), plugin == nil else { return false }
-            return (try? await HTTPClient(way).isTurnedAway(by: root, within: .seconds(2))) ?? false
+            return await tryOrLog { try await HTTPClient(way).isTurnedAway(by: root, within: .seconds(2)) } ?? false
         }
     }
 
     /// Until when the certificate is valid that the server shows now; nil where it shows none.
     func endOfCertificate() async -> Instant? {
-        let shown = try? await HTTPClient(way).certificate(of: root, within: .seconds(5))
-        return try? shown.flatMap { try TLSMaterial.end(of: Kubeconfig.Material(pem: $0, source: server)) }
+        let shown = await tryOrLog { try await HTTPClient(way).certificate(of: root, within: .seconds(5)) }
+        return tryOrLog { try shown.flatMap { try TLSMaterial.end(of: Kubeconfig.Material(pem: $0, source: server)) } }
     }
 }
 

@@ -20,9 +20,11 @@ struct APIStatus: Sendable {
     }
 
     init(_ answer: APITransport.Answer) {
-        try? answer.bytes.withUnsafeBufferPointer { bytes in
-            var cursor = JSONCursor(bytes)
-            self = try APIStatus(json: &cursor)
+        tryOrLog {
+            try answer.bytes.withUnsafeBufferPointer { bytes in
+                var cursor = JSONCursor(bytes)
+                self = try APIStatus(json: &cursor)
+            }
         }
         if !isStatus { self = APIStatus() }
         code = answer.status

@@ -120,7 +120,9 @@ final class APITransport: Sendable {
     /// - Throws: `ControlError` when the wait gives up.
     func pausesForServer(after setback: Setback) async throws -> Bool {
         guard let serverWait, serverWait.isActive else { return false }
-        if !setback.isServersFault, (try? await onSomeWay { try await Self.isReady($0) }) == true { return false }
+        if !setback.isServersFault, await tryOrLog({ try await onSomeWay { try await Self.isReady($0) } }) == true {
+            return false
+        }
         try await serverWait.pause(after: setback.error)
         return true
     }
@@ -171,7 +173,10 @@ final class APITransport: Sendable {
             } catch let setback as Setback where setback.isServersFault {
                 access.serverWasAway(at: time.now)
                 setbacks.append(setback)
-                if setback.isUnsent, setbacks.count < ways.count { continue }
+                if setback.isUnsent, setbacks.count < ways.count {
+                    DebugLog.retry("kubernetes-failover", attempt: setbacks.count, error: setback.error)
+                    continue
+                }
                 throw Setback(setbacks)
             }
         }

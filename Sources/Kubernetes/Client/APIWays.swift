@@ -54,7 +54,7 @@ actor APIWays {
 
     func close() async {
         isClosed = true
-        for task in opening.values { _ = try? await task.value }
+        for task in opening.values { await tryOrLog { try await task.value } }
         let open = links.values
         links = [:]
         for link in open { await link.close() }

@@ -17,7 +17,9 @@ extension KubernetesClient: CampaignStore {
     }
 
     package func storeCampaign(_ text: String, replacing version: String?) async throws -> String? {
-        guard let packed = try? Gzip.pack(Array(text.utf8)) else { throw ControlError.refused("zlib packs nothing") }
+        guard let packed = tryOrLog({ try Gzip.pack(Array(text.utf8)) }) else {
+            throw ControlError.refused("zlib packs nothing")
+        }
         let request = StoredMap(name: Self.name, version: version, binaryData: [Self.key: Data(packed)]).request
         return try await persistence.run {
             let answer = try await self.transport.exchange(request)
@@ -37,7 +39,7 @@ extension KubernetesClient: CampaignStore {
     private func readCampaign() async throws -> StoredCampaign? {
         try await storedMap(Self.name).map { map in
             // What cannot be unpacked is left empty, which nobody takes for a campaign.
-            let packed = map.binaryData[Self.key].map { (try? Gzip.unpack(Array($0))) ?? [] }
+            let packed = map.binaryData[Self.key].map { data in tryOrLog { try Gzip.unpack(Array(data)) } ?? [] }
             let text = packed.map { String(decoding: $0, as: UTF8.self) } ?? map.data[Self.plainKey] ?? ""
             return StoredCampaign(text: text, version: map.version ?? "")
         }

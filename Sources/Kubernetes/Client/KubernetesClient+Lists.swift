@@ -61,8 +61,9 @@ extension KubernetesClient {
         _ persistence: Persistence,
         keepsObjects: Bool = false
     ) async throws -> ListedKind {
-        for _ in 0..<3 {
+        for attempt in 1...3 {
             if let listing = try await listOnce(kind, persistence, keepsObjects) { return listing }
+            DebugLog.retry("list", attempt: attempt, reason: "the continue token expired", ["kind": kind.plural])
         }
         let server = transport.server
         throw ControlError.unreachable(

@@ -14,7 +14,7 @@ extension KubernetesClient: MaintenanceRecordStore {
     }
 
     package func storeMaintenanceRecord(_ text: String, named name: String) async throws {
-        for _ in 0..<Self.maxConflicts {
+        for attempt in 1...Self.maxConflicts {
             let isStored = try await persistence.run {
                 var map = try await self.storedMap(Self.recordsName) ?? StoredMap(name: Self.recordsName)
                 map.data[name] = text
@@ -24,6 +24,7 @@ extension KubernetesClient: MaintenanceRecordStore {
                 throw status.setback(map.request, at: self.transport.server)
             }
             if isStored { return }
+            DebugLog.retry("store-maintenance-record", attempt: attempt, reason: "write conflict")
         }
         throw ControlError.refused("configmap kube-system/\(Self.recordsName) changes faster than it can be written")
     }

@@ -39,6 +39,7 @@ extension KubernetesClient {
                 if refusals > 5 { throw error }
                 tell("\(error)")
             }
+            DebugLog.retry("watch", delay: .seconds(2), reason: "the list request failed")
             try await time.sleep(until: time.now + .seconds(2))
         }
     }
@@ -81,7 +82,9 @@ extension KubernetesClient {
         while time.now < due {
             try await time.sleep(until: time.now + .seconds(60))
             // If the server does not answer, the watches tell that.
-            guard let listed = try? await list(.quotas, impatience), listed.version != nil else { continue }
+            guard let listed = await tryOrLog({ try await list(.quotas, impatience) }), listed.version != nil else {
+                continue
+            }
             let quotas = listed.collector.sortedQuotas
             if quotas != known { tell(.change(.quotas(quotas))) }
             known = quotas

@@ -20,12 +20,15 @@ struct Persistence: Sendable {
         var end = time.now + limit
         var pause = Duration.milliseconds(250)
         var conflicts = 0
+        var attempt = 0
         while true {
+            attempt += 1
             do {
                 return try await body()
             } catch let conflict as Conflict {
                 conflicts += 1
                 guard conflicts < Self.conflictLimit else { throw conflict.error }
+                DebugLog.retry("kubernetes", attempt: attempt, error: conflict)
             } catch let setback as Setback {
                 if setback.mayPass, limit > .zero, try await transport?.pausesForServer(after: setback) == true {
                     end = time.now + limit
@@ -36,6 +39,7 @@ struct Persistence: Sendable {
                 // Of a refusal the transport says itself when it is the last word.
                 let isWorthIt = time.now + wait < end || setback.isRefusal && limit > .zero
                 guard isWorthIt else { throw setback.error }
+                DebugLog.retry("kubernetes", attempt: attempt, delay: wait, error: setback.error)
                 try await time.sleep(until: time.now + wait)
                 pause = min(pause * 2, .seconds(8))
             }

@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import Ports
 
 /// What people had given nodes that are deleted by now, so that their heirs, or they themselves, get it again: the
 /// ConfigMap `kube-system/evenkeel-nodes`.
@@ -29,7 +30,9 @@ struct KeptNodes {
         if let oldest { map.data[oldest.key] = nil }
     }
 
-    private static func entry(_ text: String) -> Entry? { try? JSONDecoder().decode(Entry.self, from: Data(text.utf8)) }
+    private static func entry(_ text: String) -> Entry? {
+        tryOrLog { try JSONDecoder().decode(Entry.self, from: Data(text.utf8)) }
+    }
 
     private static func age(_ element: Labels.Element) -> Instant {
         entry(element.value)?.deletedAt ?? Instant(milliseconds: 0)

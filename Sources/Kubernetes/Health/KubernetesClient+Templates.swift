@@ -28,7 +28,7 @@ extension KubernetesClient {
             guard answer.isSuccess else { throw APIStatus(answer).setback(request, at: self.transport.server) }
             return answer.bytes
         }
-        let list = try? JSONSerialization.jsonObject(with: Data(bytes)) as? [String: Any]
+        let list = tryOrLog { try JSONSerialization.jsonObject(with: Data(bytes)) as? [String: Any] }
         return (list?["items"] as? [[String: Any]] ?? []).compactMap { Self.pod(of: $0, kind) }
     }
 
@@ -47,7 +47,9 @@ extension KubernetesClient {
         var head = template["metadata"] as? [String: Any] ?? [:]
         head["generateName"] = "evenkeel-trial-"
         let object: [String: Any] = ["apiVersion": "v1", "kind": "Pod", "metadata": head, "spec": pod]
-        guard let data = try? JSONSerialization.data(withJSONObject: object, options: .sortedKeys) else { return nil }
+        guard let data = tryOrLog({ try JSONSerialization.data(withJSONObject: object, options: .sortedKeys) }) else {
+            return nil
+        }
         return (WorkloadID(kind: kind, namespace: namespace, name: name), String(decoding: data, as: UTF8.self))
     }
 

@@ -1,4 +1,5 @@
 import ClusterModel
+import Ports
 
 /// A member's name or a short text, compared where it stands and made a String only on demand.
 struct JSONSpan {
@@ -7,7 +8,7 @@ struct JSONSpan {
     let hasEscapes: Bool
 
     var text: String {
-        let unescaped = hasEscapes ? try? JSONCursor(raw).unescape(raw) : nil
+        let unescaped = hasEscapes ? tryOrLog { try JSONCursor(raw).unescape(raw) } : nil
         return unescaped ?? String(decoding: raw, as: UTF8.self)
     }
 

@@ -148,6 +148,7 @@ extension CredentialPlugin {
                 try cursor.object(at: "status") { fields = try $0.map() }
             }
         } catch {
+            DebugLog.dropped(error)
             throw refusal("did not answer with an ExecCredential", "run it by hand to see why")
         }
         let credential = PluginCredential(fields)

@@ -86,7 +86,7 @@ package struct Kubeconfig: Sendable, Hashable {
     }
 
     private static func read(_ path: String) throws(KubeconfigError) -> KubeconfigFile {
-        guard let data = try? GivenFile.contents(of: path) else {
+        guard let data = tryOrLog({ try GivenFile.contents(of: path) }) else {
             throw KubeconfigError.broken(path, why: "it cannot be read")
         }
         guard let text = WrittenText.decode(data) else {

@@ -1,4 +1,5 @@
 import Foundation
+import Ports
 import Yams
 
 /// What a kubeconfig says to credential plugins about each cluster: the extension `client.authentication.k8s.io/exec`.
@@ -12,10 +13,12 @@ enum PluginConfigs {
             let extensions = entry["cluster"]?["extensions"]?.array() ?? []
             guard let cluster = entry["name"]?.string, configs[cluster] == nil,
                 let value = extensions.first(where: { $0["name"]?.string == name })?["extension"],
-                let data = try? JSONSerialization.data(
-                    withJSONObject: plain(value.any),
-                    options: [.sortedKeys, .fragmentsAllowed]
-                )
+                let data = tryOrLog({
+                    try JSONSerialization.data(
+                        withJSONObject: plain(value.any),
+                        options: [.sortedKeys, .fragmentsAllowed]
+                    )
+                })
             else { continue }
             configs[cluster] = String(decoding: data, as: UTF8.self)
         }

@@ -60,6 +60,7 @@ actor PluginCredentials {
     private static func ask(_ plugin: CredentialPlugin) async throws -> PluginCredential {
         var credential = try await plugin.run()
         do { try credential.complete(from: plugin.command) } catch {
+            DebugLog.dropped(error)
             throw plugin.refusal("gave a client certificate or key that is no PEM", "run it by hand to see why")
         }
         return credential

@@ -1,4 +1,5 @@
 import ClusterModel
+import Ports
 
 /// An object of a kind that matters here.
 enum ClusterObject {
@@ -138,7 +139,7 @@ enum ClusterObject {
     private static func subject(_ type: ObjectType, _ start: JSONCursor) -> String {
         var ahead = start
         var head = ObjectHead()
-        try? ahead.object(at: "metadata") { try head.read(&$0, annotations: .none) }
+        tryOrLog { try ahead.object(at: "metadata") { try head.read(&$0, annotations: .none) } }
         if head.name.isEmpty { return "a \(type.kind)" }
         return head.namespace.isEmpty ? "\(type.kind) \(head.name)" : "\(type.kind) \(head.namespace)/\(head.name)"
     }

@@ -1,4 +1,5 @@
 import ClusterModel
+import Ports
 
 /// What a container is called and runs.
 struct ContainerProgram {
@@ -11,9 +12,11 @@ struct ContainerProgram {
     static func all(ofPodAt cursor: JSONCursor) -> [ContainerProgram] {
         var programs: [ContainerProgram] = []
         var cursor = cursor
-        try? cursor.object(at: "spec") { cursor in
-            try cursor.object(at: "containers") { cursor in
-                try cursor.array { programs.append(try ContainerProgram(json: &$0)) }
+        tryOrLog {
+            try cursor.object(at: "spec") { cursor in
+                try cursor.object(at: "containers") { cursor in
+                    try cursor.array { programs.append(try ContainerProgram(json: &$0)) }
+                }
             }
         }
         return programs

@@ -1,3 +1,5 @@
+import Ports
+
 /// Volumes whose data does not go with the pod: folders of its node (`hostPath`), and emptyDir volumes.
 ///
 /// Only where containers mount them tells whether there is data in them. Pods of one template mount them alike, so a
@@ -16,12 +18,14 @@ struct DataFolders {
     /// - Parameter cursor: where the pod begins.
     init(ofPodAt cursor: JSONCursor) {
         var cursor = cursor
-        try? cursor.object(at: "spec") { cursor in
-            try cursor.object { cursor, key in
-                switch key {
-                case "containers", "initContainers": try cursor.array { try readMounts(&$0) }
-                case "volumes": try cursor.array { try readVolume(&$0) }
-                default: try cursor.skip()
+        tryOrLog {
+            try cursor.object(at: "spec") { cursor in
+                try cursor.object { cursor, key in
+                    switch key {
+                    case "containers", "initContainers": try cursor.array { try readMounts(&$0) }
+                    case "volumes": try cursor.array { try readVolume(&$0) }
+                    default: try cursor.skip()
+                    }
                 }
             }
         }

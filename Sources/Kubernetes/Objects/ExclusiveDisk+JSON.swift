@@ -1,4 +1,5 @@
 import ClusterModel
+import Ports
 
 extension ExclusiveDisk {
     /// By the kind of a volume: the members that name the disk. Whoever mounts one of Amazon has it alone, to read as well.
@@ -11,13 +12,15 @@ extension ExclusiveDisk {
     init?(_ kind: String, _ cursor: JSONCursor) {
         guard let members = Self.kinds[kind] else { return nil }
         var (cursor, words, isReadOnly) = (cursor, [String: String](), false)
-        try? cursor.object { cursor, key in
-            if key.is("readOnly") {
-                isReadOnly = try cursor.boolean()
-            } else if let member = members.first(where: { $0 == key.text }) {
-                words[member] = try cursor.scalar()
-            } else {
-                try cursor.skip()
+        tryOrLog {
+            try cursor.object { cursor, key in
+                if key.is("readOnly") {
+                    isReadOnly = try cursor.boolean()
+                } else if let member = members.first(where: { $0 == key.text }) {
+                    words[member] = try cursor.scalar()
+                } else {
+                    try cursor.skip()
+                }
             }
         }
         if words.isEmpty { return nil }

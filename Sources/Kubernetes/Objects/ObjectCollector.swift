@@ -1,4 +1,5 @@
 import ClusterModel
+import Ports
 import Releases
 
 /// Gathers Kubernetes objects, in whatever packing they come, and makes a cluster of them.
@@ -98,20 +99,22 @@ struct ObjectCollector: Sendable {
         var ahead = cursor
         var head = ObjectHead()
         var written = type
-        try? ahead.members { cursor, key in
-            switch key {
-            case "metadata":
-                try head.read(&cursor, annotations: .one(manifest))
-                return false
-            // A taken snapshot has this in place of the manifest.
-            case "writtenAs": written.apiVersion = try cursor.text()
-            default: try cursor.skip()
+        tryOrLog {
+            try ahead.members { cursor, key in
+                switch key {
+                case "metadata":
+                    try head.read(&cursor, annotations: .one(manifest))
+                    return false
+                // A taken snapshot has this in place of the manifest.
+                case "writtenAs": written.apiVersion = try cursor.text()
+                default: try cursor.skip()
+                }
+                return true
             }
-            return true
         }
         if let text = head.annotations[manifest] {
             Array(text.utf8).withUnsafeBufferPointer { buffer in
-                written = (try? ObjectType(ofObjectAt: JSONCursor(buffer))) ?? type
+                written = tryOrLog { try ObjectType(ofObjectAt: JSONCursor(buffer)) } ?? type
             }
         }
         if written.apiVersion.isEmpty { return nil }

@@ -1,4 +1,5 @@
 import ClusterModel
+import Ports
 
 /// A pod as it was read, and which of its bytes had no say in that, or only in facts of its own.
 ///
@@ -132,7 +133,7 @@ struct PodStencil {
             guard next < gaps.endIndex, gaps[next].start <= reach else { return nil }
             ahead.offset += gaps[next].start - old
             if gaps[next].part != .nothing { differences.append(Difference(gap: next, place: ahead.offset)) }
-            guard (try? ahead.skip()) != nil else { return nil }
+            guard tryOrLog({ try ahead.skip() }) != nil else { return nil }
             old = gaps[next].end
             next += 1
         }

@@ -1,4 +1,5 @@
 import ClusterModel
+import Ports
 import Releases
 
 /// What objects show that matters only when the cluster's version changes.
@@ -14,7 +15,7 @@ extension UpgradeEvidence {
             }
             let words = Array(text.utf8).withUnsafeBufferPointer { bytes in
                 var cursor = JSONCursor(bytes)
-                return try? cursor.strings()
+                return tryOrLog { try cursor.strings() }
             }
             keep(Self.passedOn(words ?? [], of: mark.hasPrefix("k3s") ? "k3s" : "rke2", on: node.name))
         }
@@ -23,21 +24,23 @@ extension UpgradeEvidence {
     /// Reads nothing else of the node, of which there may be thousands.
     private static func marks(ofNodeAt cursor: JSONCursor) -> [String: String] {
         var (cursor, found) = (cursor, [String: String]())
-        try? cursor.members { cursor, key in
-            guard key.is("metadata") else {
-                try cursor.skip()
-                return true
-            }
-            try cursor.object(at: "annotations") { cursor in
-                try cursor.object { cursor, key in
-                    if let mark = nodeMarks.first(where: key.is) {
-                        found[mark] = try cursor.scalar()
-                    } else {
-                        try cursor.skip()
+        tryOrLog {
+            try cursor.members { cursor, key in
+                guard key.is("metadata") else {
+                    try cursor.skip()
+                    return true
+                }
+                try cursor.object(at: "annotations") { cursor in
+                    try cursor.object { cursor, key in
+                        if let mark = nodeMarks.first(where: key.is) {
+                            found[mark] = try cursor.scalar()
+                        } else {
+                            try cursor.skip()
+                        }
                     }
                 }
+                return false
             }
-            return false
         }
         return found
     }
@@ -58,7 +61,7 @@ extension UpgradeEvidence {
             keep(ComponentArgument.all(in: program.words, of: component, on: pod.node))
         }
         var (start, head) = (cursor, ObjectHead())
-        try? start.object(at: "metadata") { try head.read(&$0) }
+        tryOrLog { try start.object(at: "metadata") { try head.read(&$0) } }
         if head.annotations.keys.contains(where: { $0.hasPrefix("kubeadm.kubernetes.io/") }) { isOfKubeadm = true }
         if head.annotations.keys.contains(where: { $0.contains(Self.seccomp) }) {
             use(.isStaticWithSeccompAnnotations, "pod \(pod.id)")
@@ -72,13 +75,15 @@ extension UpgradeEvidence {
     private static func namesObjects(podAt cursor: JSONCursor) -> Bool {
         let volumes: Set<String> = ["configMap", "secret", "persistentVolumeClaim", "csi", "ephemeral"]
         var (cursor, found) = (cursor, false)
-        try? cursor.object(at: "spec") { cursor in
-            try cursor.object { cursor, key in
-                guard key.is("volumes") else { return try cursor.skip() }
-                try cursor.array { cursor in
-                    try cursor.object { cursor, key in
-                        if volumes.contains(key.text), try cursor.peek() == .object { found = true }
-                        try cursor.skip()
+        tryOrLog {
+            try cursor.object(at: "spec") { cursor in
+                try cursor.object { cursor, key in
+                    guard key.is("volumes") else { return try cursor.skip() }
+                    try cursor.array { cursor in
+                        try cursor.object { cursor, key in
+                            if volumes.contains(key.text), try cursor.peek() == .object { found = true }
+                            try cursor.skip()
+                        }
                     }
                 }
             }
@@ -90,16 +95,18 @@ extension UpgradeEvidence {
     mutating func readTemplate(of id: WorkloadID, json cursor: JSONCursor) {
         guard ["DaemonSet", "Deployment", "StatefulSet"].contains(id.kind) else { return }
         var cursor = cursor
-        try? cursor.object(at: "spec") { cursor in
-            try cursor.object(at: "template") { cursor in
-                readImages(ofPodAt: cursor, in: id.name)
-                var head = ObjectHead()
-                var start = cursor
-                try start.object(at: "metadata") { try head.read(&$0) }
-                if head.annotations.keys.contains(where: { $0.contains(Self.seccomp) }) {
-                    use(.hasSeccompAnnotations, "pods of \(id.kind) \(id.namespace)/\(id.name)")
+        tryOrLog {
+            try cursor.object(at: "spec") { cursor in
+                try cursor.object(at: "template") { cursor in
+                    readImages(ofPodAt: cursor, in: id.name)
+                    var head = ObjectHead()
+                    var start = cursor
+                    try start.object(at: "metadata") { try head.read(&$0) }
+                    if head.annotations.keys.contains(where: { $0.contains(Self.seccomp) }) {
+                        use(.hasSeccompAnnotations, "pods of \(id.kind) \(id.namespace)/\(id.name)")
+                    }
+                    try cursor.skip()
                 }
-                try cursor.skip()
             }
         }
     }
@@ -117,11 +124,13 @@ extension UpgradeEvidence {
     mutating func readConfiguration(_ cursor: JSONCursor) {
         var (cursor, head) = (cursor, ObjectHead())
         var texts: [String] = []
-        try? cursor.object { cursor, key in
-            switch key {
-            case "metadata": try head.read(&cursor, annotations: .none)
-            case "data": texts = try Array(cursor.map().values)
-            default: try cursor.skip()
+        tryOrLog {
+            try cursor.object { cursor, key in
+                switch key {
+                case "metadata": try head.read(&cursor, annotations: .none)
+                case "data": texts = try Array(cursor.map().values)
+                default: try cursor.skip()
+                }
             }
         }
         guard ControlPlane.isOfSystem(head.namespace) else { return }
@@ -137,7 +146,7 @@ extension UpgradeEvidence {
     mutating func readAddresses(of type: ObjectType, json start: JSONCursor, to end: Int) {
         guard Self.holdsPaddedAddress(start.bytes[start.offset..<end]) else { return }
         var (cursor, head) = (start, ObjectHead())
-        try? cursor.object(at: "metadata") { try head.read(&$0, annotations: .none) }
+        tryOrLog { try cursor.object(at: "metadata") { try head.read(&$0, annotations: .none) } }
         uses[Self.paddedAddress, default: []].insert("\(type.kind) \(head.namespace)/\(head.name)")
     }
 

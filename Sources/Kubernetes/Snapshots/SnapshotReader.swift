@@ -1,5 +1,6 @@
 package import ClusterModel
 package import Foundation
+import Ports
 
 /// Reads a cluster from what `kubectl get … -o json` or `-o yaml` wrote, and from what people and support tools make of it.
 package enum SnapshotReader {
@@ -129,7 +130,7 @@ package enum SnapshotReader {
             }
             try unpacked(Array(text.utf8))
         case .gzip:
-            guard let content = try? Gzip.unpackFile(bytes) else {
+            guard let content = tryOrLog({ try Gzip.unpackFile(bytes) }) else {
                 throw SnapshotError.broken(file: file, why: "is cut off, or no sound gzip")
             }
             try unpacked(content)

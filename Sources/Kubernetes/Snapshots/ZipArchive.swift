@@ -1,4 +1,5 @@
 import CZlib
+import Ports
 
 /// A zip archive (PKWARE's APPNOTE.TXT), as Windows, browsers and support portals make them.
 enum ZipArchive {
@@ -73,7 +74,7 @@ enum ZipArchive {
             guard start + packedSize <= bytes.count else { throw Fault.damaged }
             let packed = UnsafeRawBufferPointer(rebasing: bytes[start..<start + packedSize])
             if method == 0 { return try body(packed) }
-            guard let content = try? Gzip.inflate(packed, size: size) else { throw Fault.damaged }
+            guard let content = tryOrLog({ try Gzip.inflate(packed, size: size) }) else { throw Fault.damaged }
             try content.withUnsafeBytes(body)
         }
     }

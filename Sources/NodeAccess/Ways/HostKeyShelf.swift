@@ -44,7 +44,10 @@ struct HostKeyShelf {
         var known = KnownHosts(text: "", source: first)
         for file in present {
             // A device such as /dev/null is a file that lists nobody.
-            guard let data = try? FileHandle(forReadingFrom: URL(fileURLWithPath: file)).readToEnd() ?? Data() else {
+            guard
+                let data = tryOrLog({ try FileHandle(forReadingFrom: URL(fileURLWithPath: file)).readToEnd() ?? Data() }
+                )
+            else {
                 throw Objection("\(file): cannot be read: is it a file, and is it yours?")
             }
             known.append(String(decoding: data, as: UTF8.self), source: file)

@@ -90,7 +90,7 @@ struct KeyRing {
 
     /// - Parameter isNeeded: worth a question for its passphrase.
     private func read(_ path: String, _ held: [HostKey], isNeeded: Bool) async throws -> SSHCredential? {
-        guard let outside = try? SSHPrivateKey.outside(path) else {
+        guard let outside = tryOrLog({ try SSHPrivateKey.outside(path) }) else {
             return .privateKeyFile(path: path, passphrase: nil)
         }
         if let publicKey = outside.publicKey, held.contains(publicKey) { return nil }

@@ -36,7 +36,7 @@ package struct DeadMachines: Sendable {
 
     static func undeliveredNotices(in files: MaintenanceFiles) -> Int {
         FileManager.default.contents(atPath: "\(files.folder)/\(recordName)")
-            .flatMap { try? JSONDecoder().decode(Record.self, from: $0) }?.notices?.count ?? 0
+            .flatMap { data in tryOrLog { try JSONDecoder().decode(Record.self, from: data) } }?.notices?.count ?? 0
     }
 
     /// Frees what may be freed now, one node after another.
@@ -146,6 +146,7 @@ package struct DeadMachines: Sendable {
     private mutating func load() async throws {
         guard let text = try await tool.loadRecord() else { return }
         do { record = try JSONDecoder().decode(Record.self, from: Data(text.utf8)) } catch {
+            DebugLog.dropped(error)
             tool.log("\(Self.recordName) is damaged, so the limits for dead machines count from now")
         }
     }

@@ -43,6 +43,7 @@ package struct ProgramMaintenance: MaintenanceTool {
     package func loadRecord() async throws -> MaintenanceRecord {
         guard let text = try await site.record(named: Self.recordName) else { return MaintenanceRecord() }
         do { return try JSONDecoder().decode(MaintenanceRecord.self, from: Data(text.utf8)) } catch {
+            DebugLog.dropped(error)
             log("\(files.record) is damaged, so the outcomes of earlier windows are lost")
             return MaintenanceRecord()
         }
@@ -166,7 +167,7 @@ package struct ProgramMaintenance: MaintenanceTool {
     private func plan(_ entry: ScheduledMaintenance, _ words: [String]) async throws -> PlannedMaintenance {
         let result = try await program.run(words + program.clusterOptions)
         let data = Data(result.output.utf8)
-        guard let plan = try? JSONDecoder().decode(PlanFile.self, from: data).plan() else {
+        guard let plan = tryOrLog({ try JSONDecoder().decode(PlanFile.self, from: data).plan() }) else {
             throw Objection(result.failure ?? "the plan cannot be read")
         }
         try files.write(result.output, to: file(of: entry))

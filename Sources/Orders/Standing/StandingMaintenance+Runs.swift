@@ -59,7 +59,7 @@ extension StandingMaintenance {
     /// Nil while the entries or the playbook cannot be read.
     private func isCurrent(_ run: RunSummary, for entry: ScheduledMaintenance?) async -> Bool? {
         guard let entry else { return areEntriesStale ? nil : false }
-        return try? await tool.isCurrent(run, for: entry)
+        return await tryOrLog { try await tool.isCurrent(run, for: entry) }
     }
 
     /// Nodes are finished at any time, unless the run has left them at the closing because its policy is to pause then.

@@ -90,6 +90,7 @@ extension StandingMaintenance {
     /// An editor may be writing the settings. If they stay unreadable, a person may have tried to pause the entry.
     private func entriesWithSecondTry() async throws -> [ScheduledMaintenance] {
         do { return try await tool.entries() } catch  where !(error is OrderRefusal) {
+            DebugLog.dropped(error)
             try await time.sleep(until: time.now + Self.watchInterval)
             return try await tool.entries()
         }

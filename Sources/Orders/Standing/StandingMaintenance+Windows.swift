@@ -19,7 +19,7 @@ extension StandingMaintenance {
         (record.windows ?? [:]).sorted { $0.key < $1.key }.compactMap { name, windows in
             var entry = MaintenanceSettings(name: name, playbook: "")
             entry.windows = windows.compactMap { WindowSettings($0) }
-            return try? ScheduledMaintenance(entry, at: time.now)
+            return tryOrLog { try ScheduledMaintenance(entry, at: time.now) }
         }
     }
 

@@ -197,6 +197,7 @@ package struct StandingMaintenance: Sendable {
             failure = text
             for entry in entries where isDue(entry) { tell(text, of: entry.name, once: "record") }
         } catch {
+            DebugLog.dropped(error)
             // The next process finds the same run and the same windows, and comes to the same record.
         }
     }
@@ -215,6 +216,8 @@ extension MaintenanceRecord.Retry? {
     mutating func postpone(from now: Instant, isFirstFree: Bool = false) {
         let failures = (self?.failures ?? 0) + 1
         let pause = Swift.min(StandingMaintenance.interval * (1 << Swift.min(failures - 1, 10)), Self.longestPause)
-        self = MaintenanceRecord.Retry(failures: failures, notBefore: failures == 1 && isFirstFree ? now : now + pause)
+        let delay = failures == 1 && isFirstFree ? .zero : pause
+        DebugLog.retry("maintenance", attempt: failures, delay: delay, reason: "the plan or the run failed")
+        self = MaintenanceRecord.Retry(failures: failures, notBefore: now + delay)
     }
 }

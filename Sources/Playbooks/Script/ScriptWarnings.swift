@@ -49,7 +49,7 @@ package struct ScriptWarnings: Sendable {
 
     private func bashWarnings(in lines: [String]) -> [Warning] {
         Self.bashSyntax.compactMap { name, pattern in
-            guard let regex = try? Regex(pattern).wordBoundaryKind(.simple),
+            guard let regex = tryOrLog({ try Regex(pattern).wordBoundaryKind(.simple) }),
                 let index = lines.firstIndex(where: { $0.contains(regex) })
             else { return nil }
             return Self.bashWarning(name, line: index + 1)

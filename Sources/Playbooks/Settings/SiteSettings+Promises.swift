@@ -36,6 +36,6 @@ extension SiteSettings {
             },
             report: Promises.Report(customer: report.customer, contract: report.contract)
         )
-        return try? YAMLEncoder().encode(promises)
+        return tryOrLog { try YAMLEncoder().encode(promises) }
     }
 }

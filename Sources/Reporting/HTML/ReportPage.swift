@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import Ports
 
 /// A period's report as one HTML file: was the promise kept, what was down and why, what was done, and then every detail.
 package struct ReportPage {
@@ -177,7 +178,7 @@ package struct ReportPage {
     private var json: String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        let data = (try? encoder.encode(report)) ?? Data("null".utf8)
+        let data = tryOrLog { try encoder.encode(report) } ?? Data("null".utf8)
         return String(decoding: data, as: UTF8.self).replacing("<", with: "\\u003c")
     }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import Ports
 
 /// The texts of all pages in Korean, by the English that stands in the source. `$1` is the first `…`, and so on.
 package enum Korean {
@@ -6,7 +7,7 @@ package enum Korean {
     package static var json: String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return (try? encoder.encode(words)).map { String(decoding: $0, as: UTF8.self) } ?? "{}"
+        return tryOrLog { try encoder.encode(words) }.map { String(decoding: $0, as: UTF8.self) } ?? "{}"
     }
 
     static let words: [String: String] = [

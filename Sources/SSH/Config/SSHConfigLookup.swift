@@ -75,7 +75,9 @@ struct SSHConfigLookup {
             case .includeByName(let patterns, let reader):
                 let tokens = try tokens()
                 // `ssh` passes over a name that has no meaning.
-                let paths = patterns.compactMap { try? tokens.replace(in: $0, variable: surroundings.variable) }
+                let paths = patterns.compactMap { pattern in
+                    tryOrLog { try tokens.replace(in: pattern, variable: surroundings.variable) }
+                }
                 for file in try reader.files(matching: paths) {
                     var inner = activity
                     try follow(file, &inner, within: activity, isUsers: isUsers)

@@ -70,7 +70,7 @@ struct SSHConfigReader {
         var line = SSHConfigLine(text.utf8)
         guard let keyword = line.word()?.lowercased(), !line.isEmpty, let words = line.words() else { return nil }
         let place = SSHConfigPlace(file: "-o", line: 1)
-        guard case .set(let setting) = try? setting(keyword, words, line.text, place) else { return nil }
+        guard case .set(let setting) = tryOrLog({ try setting(keyword, words, line.text, place) }) else { return nil }
         return setting
     }
 

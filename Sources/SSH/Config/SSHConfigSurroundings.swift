@@ -72,7 +72,7 @@ package struct SSHConfigSurroundings: Sendable {
             variable: { Platform.variable($0) },
             homeOf: { Platform.home(of: $0) },
             contents: { path in
-                guard let bytes = try? Platform.contents(ofFile: path, limit: 1 << 20) else { return nil }
+                guard let bytes = tryOrLog({ try Platform.contents(ofFile: path, limit: 1 << 20) }) else { return nil }
                 return String(decoding: bytes, as: UTF8.self)
             },
             isGuarded: { Platform.isGuarded($0) },

@@ -23,7 +23,7 @@ struct SSHForwardingCommand {
             if word.hasPrefix("-") {
                 guard take(word.dropFirst(), &words, tokens) else { return nil }
             } else {
-                guard server.isEmpty, let word = try? tokens.replace(in: word, .proxy) else { return nil }
+                guard server.isEmpty, let word = tryOrLog({ try tokens.replace(in: word, .proxy) }) else { return nil }
                 server = word
             }
         }
@@ -54,7 +54,7 @@ struct SSHForwardingCommand {
             forwards = ["%h:%p", "[%h]:%p"].contains(text)
             return forwards
         }
-        guard let value = try? tokens.replace(in: text, .proxy) else { return false }
+        guard let value = tryOrLog({ try tokens.replace(in: text, .proxy) }) else { return false }
         switch letter {
         case "F": file = value
         case "J": settings.append(SSHConfigSetting(.proxyJump, value))

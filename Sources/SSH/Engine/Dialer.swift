@@ -47,7 +47,7 @@ struct Dialer<User: TransportUser>: Sendable {
                 channel.eventLoop.makeCompletedFuture { try prepare(channel, users) }
             }
         if let own = endpoint.bindAddress {
-            guard let address = try? SocketAddress(ipAddress: own, port: 0) else {
+            guard let address = tryOrLog({ try SocketAddress(ipAddress: own, port: 0) }) else {
                 return loop.makeFailedFuture(SSHError.notDialled(endpoint, reason: "BindAddress \(own) is no address"))
             }
             bootstrap = bootstrap.bind(to: address)

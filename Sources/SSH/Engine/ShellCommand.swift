@@ -17,7 +17,9 @@ enum ShellCommand {
     static func succeeds(_ command: String) -> Bool {
         let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
         defer { Platform.closeFile(nothing) }
-        guard let id = try? start(command, input: nothing, output: nothing, errors: 2) else { return false }
+        guard let id = tryOrLog({ try start(command, input: nothing, output: nothing, errors: 2) }) else {
+            return false
+        }
         var status: CInt = 0
         while waitpid(id, &status, 0) < 0, errno == EINTR {}
         return status == 0
@@ -27,7 +29,8 @@ enum ShellCommand {
     static func errors(of command: String) -> String {
         let (nothing, errors) = (open("/dev/null", O_RDWR | O_CLOEXEC), Platform.temporaryFile())
         defer { for file in [nothing, errors] { Platform.closeFile(file) } }
-        guard let id = try? start(command, by: "/bin/sh", input: nothing, output: nothing, errors: errors) else {
+        guard let id = tryOrLog({ try start(command, by: "/bin/sh", input: nothing, output: nothing, errors: errors) })
+        else {
             return ""
         }
         var status: CInt = 0

@@ -83,7 +83,7 @@ struct ShellInput: Sendable {
         connection.loop.execute { channel.value.write(bytes, room) }
         await withTaskCancellationHandler {
             // This future never fails.
-            _ = try? await room.futureResult.get()
+            await tryOrLog { try await room.futureResult.get() }
         } onCancel: {
             close(CancellationError())
         }

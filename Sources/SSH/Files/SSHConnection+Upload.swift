@@ -25,7 +25,9 @@ extension SSHConnection {
         let variables = ["target": path, "folder": folder, "partial": partial, "mode": String(permissions, radix: 8)]
         let shell = try await RemoteShell(on: self, variables: variables, limit: options.stallLimit)
         do {
-            return try await Upload(shell: shell, file: file, options: options).run()
+            return try await log.measure("upload", ["sha256": file.sha256]) {
+                try await Upload(shell: shell, file: file, options: options).run()
+            }
         } catch let problem as SSHTransferProblem {
             throw SSHError.transferFailed(endpoint, path: target, problem)
         }

@@ -30,6 +30,7 @@ extension SSHConnection {
     ///
     /// - Throws: what the machine says where there can be no such folder or socket.
     package func forward(toCommand command: String) async throws -> CommandForwarding {
+        log.record("forward", ["to": "command"])
         let folder = try PrivateFolder()
         do {
             let socket = folder.path("engine.sock")

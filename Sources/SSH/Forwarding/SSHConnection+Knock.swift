@@ -6,6 +6,12 @@ extension SSHConnection {
     /// - Throws: ``SSHError/forwardingRefused(_:to:reason:)`` where it cannot, `.timedOut` after `limit`, or what has
     ///   become of the connection itself.
     package func knock(at host: String, port: Int, limit: Duration) async throws {
+        try await log.measure("tcp-check", ["to": "\(host):\(port)"]) {
+            try await openStream(to: host, port: port, limit: limit)
+        }
+    }
+
+    private func openStream(to host: String, port: Int, limit: Duration) async throws {
         let id = nextID()
         try await perform { (engine: SessionEngine, promise: EventLoopPromise<Void>) in
             let visitor = Visitor(promise)

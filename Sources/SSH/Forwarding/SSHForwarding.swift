@@ -21,8 +21,10 @@ package final class SSHForwarding: Sendable {
     /// Stops listening and closes every connection. Closing twice is fine.
     package func close() async {
         let children = children
-        try? await listener.close().get()
-        try? await listener.eventLoop.flatSubmit { children.value.closeAll(on: self.listener.eventLoop) }.get()
+        await tryOrLog { try await listener.close().get() }
+        await tryOrLog {
+            try await listener.eventLoop.flatSubmit { children.value.closeAll(on: self.listener.eventLoop) }.get()
+        }
     }
 }
 
@@ -39,6 +41,7 @@ extension SSHConnection {
         connectLimit: Duration = .seconds(10),
         onFailure: (@Sendable (any Error) -> Void)? = nil
     ) async throws -> SSHForwarding {
+        log.record("forward", ["to": "\(host):\(port)"])
         let children = try await openConnections()
         let destination = ByteStream.Destination.address(host: host, port: port)
         let bootstrap = listener(to: destination, children, connectLimit: connectLimit, onFailure: onFailure)
@@ -140,7 +143,7 @@ final class ForwardedSocket: ChannelInboundHandler, StreamConsumer {
 
     private func setReading(_ isReading: Bool) {
         // A channel that is gone needs neither.
-        channel.setOption(.autoRead, value: isReading).whenFailure { _ in }
+        channel.setOption(.autoRead, value: isReading).whenFailure { logDropped($0) }
     }
 
     // MARK: From the stream

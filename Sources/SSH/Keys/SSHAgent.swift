@@ -5,11 +5,12 @@ package enum SSHAgent {
     /// The keys of the agent that listens on a socket; none where it cannot be asked.
     package static func keys(_ socket: String, on group: any EventLoopGroup) async -> [HostKey] {
         let loop = group.next()
-        guard let agent = try? await AgentConnection.open(socket, on: loop, limit: .seconds(5)) else { return [] }
+        guard let agent = await tryOrLog({ try await AgentConnection.open(socket, on: loop, limit: .seconds(5)) })
+        else { return [] }
         let answer = loop.flatSubmit { () -> EventLoopFuture<[AgentKey]> in
             agent.value.identities() ?? loop.makeSucceededFuture([])
         }
-        let keys = (try? await answer.get()) ?? []
+        let keys = await tryOrLog { try await answer.get() } ?? []
         loop.execute { agent.value.close() }
         return keys.map(\.publicKey)
     }
@@ -24,9 +25,9 @@ extension SSHPrivateKey {
     /// The public half that belongs to a file: of the private key in it, of the public one in it, or of the one beside
     /// it. An agent may hold the private key of a file that is not there.
     package static func publicKey(of path: String) -> HostKey? {
-        if let key = try? outside(path).publicKey { return key }
+        if let key = tryOrLog({ try outside(path).publicKey }) { return key }
         for file in [path, path + ".pub"] {
-            guard let bytes = try? Platform.contents(ofFile: file, limit: sizeLimit) else { continue }
+            guard let bytes = tryOrLog({ try Platform.contents(ofFile: file, limit: sizeLimit) }) else { continue }
             let fields = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace)
             if fields.count > 1, let key = HostKey(base64: fields[1]), key.type == fields[0] { return key }
         }

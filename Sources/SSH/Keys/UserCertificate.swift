@@ -31,7 +31,7 @@ struct UserCertificate: Sendable, Hashable {
 
     /// - Parameter path: a file with one line, as `ssh-keygen -s` writes it.
     init?(path: String) {
-        guard let bytes = try? Platform.contents(ofFile: path, limit: 65_536) else { return nil }
+        guard let bytes = tryOrLog({ try Platform.contents(ofFile: path, limit: 65_536) }) else { return nil }
         let fields = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace)
         guard fields.count > 1, let key = HostKey(base64: fields[1]) else { return nil }
         self.init(key)

@@ -25,6 +25,7 @@ package struct PlanDocument: Encodable {
         var text = try text
         text += "\n"
         do { try ChosenFile(file).write(Data(text.utf8)) } catch {
+            DebugLog.dropped(error)
             throw Objection(
                 "--save \(file): cannot be written: name a file in a folder that is there and is yours"
             )

@@ -89,7 +89,7 @@ actor ManagerAPI: SwarmAPI {
 
     private func drop(_ index: Int) async {
         guard let link = links.removeValue(forKey: index) else { return }
-        if let link = try? await link.value { await link.close() }
+        if let link = await tryOrLog({ try await link.value }) { await link.close() }
     }
 
     func close() async {

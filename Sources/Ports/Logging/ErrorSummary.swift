@@ -1,0 +1,48 @@
+import Foundation
+
+/// Describes an error for the debug log by its type, its enum case, its numbers and its file.
+///
+/// All other text is left out, because an error message can quote a URL, a response body or the output of a script.
+enum ErrorSummary {
+    static func text(of error: any Error) -> String {
+        if let error = error as? CocoaError {
+            let cause = (error.underlying as? POSIXError).map { String(cString: strerror($0.code.rawValue)) }
+            let details = ["code: \(error.code.rawValue)", error.filePath.map { "file: \($0)" }, cause]
+            return "CocoaError(\(details.compactMap(\.self).joined(separator: ", ")))"
+        }
+        let mirror = Mirror(reflecting: error)
+        let name = "\(type(of: error))"
+        return mirror.displayStyle == .enum ? "\(name).\(enumCase(of: error))" : name + details(mirror.children)
+    }
+
+    private static func enumCase(of value: Any) -> String {
+        // The description of a case without a payload is a constant.
+        guard let (name, payload) = Mirror(reflecting: value).children.first else { return "\(value)" }
+        let mirror = Mirror(reflecting: payload)
+        return (name ?? "") + (mirror.displayStyle == .tuple ? details(mirror.children) : details([(nil, payload)]))
+    }
+
+    private static func details(_ children: some Sequence<Mirror.Child>) -> String {
+        let parts = children.compactMap { label, value -> String? in
+            guard let text = label == "file" ? value as? String : safeText(of: value) else { return nil }
+            // Mirror labels the unnamed elements of a tuple ".0", ".1" and so on.
+            guard let label, !label.hasPrefix(".") else { return text }
+            return "\(label): \(text)"
+        }
+        return parts.isEmpty ? "" : "(\(parts.joined(separator: ", ")))"
+    }
+
+    /// Nil if the value can contain a secret.
+    private static func safeText(of value: Any) -> String? {
+        let mirror = Mirror(reflecting: value)
+        if mirror.displayStyle == .optional { return mirror.children.first.flatMap { safeText(of: $0.value) } }
+        if mirror.displayStyle == .enum { return enumCase(of: value) }
+        switch value {
+        case let number as any BinaryInteger: return "\(number)"
+        case let duration as Duration: return LogLine.text(of: duration)
+        case let error as any Error: return text(of: error)
+        case let code as any RawRepresentable: return safeText(of: code.rawValue)
+        default: return nil
+        }
+    }
+}
