@@ -180,7 +180,7 @@ struct PlanScreenTests {
         half.campaign.nodeNames = ["worker-1", "cp-1"]
         let (old, new) = (Version(major: 1, minor: 35, patch: 1), Version(major: 1, minor: 36, patch: 2))
         half.campaign.step = UpgradeStep(.trial, from: old, to: new)
-        #expect(Self.text(half).contains("cp-1 is left out"))
+        #expect(Self.text(half).contains("cp-1 is skipped"))
         for plan in [anonymous, half] { #expect(!Self.text(plan).contains("evenkeel run plan.json")) }
     }
 
