@@ -29,23 +29,23 @@ extension PlacementRules {
 
 /// Why pods of one node go to no other one, as things stand at some moment.
 struct UnschedulableReasons {
-    private let checks: PreflightChecks
+    private let context: PreflightContext
     private let indexed: IndexedCluster
     private let node: Int
     private let state: WaveState
     private(set) var found: [(pod: Int, reason: UnschedulableReason)] = []
 
     /// - Parameter pods: that find no other place when the node leaves by itself.
-    init(_ checks: PreflightChecks, _ node: Int, _ pods: [Int], in state: inout WaveState) {
-        self.checks = checks
+    init(_ context: PreflightContext, _ node: Int, _ pods: [Int], in state: inout WaveState) {
+        self.context = context
         self.node = node
-        indexed = checks.indexed
+        indexed = context.indexed
         let broken = pods.isEmpty ? [:] : state.brokenRules(for: node)
         let isOfBudgets = broken.values.contains { $0.contains(.affinity) }
         let lone = isOfBudgets ? Set(state.unschedulable(of: node, without: .rounds)) : []
         self.state = state
         for pod in pods {
-            if let lasting = checks.lastingTrouble(of: pod, on: node) {
+            if let lasting = context.permanentReason(for: pod, on: node) {
                 found.append((pod, lasting))
                 continue
             }
@@ -60,7 +60,7 @@ struct UnschedulableReasons {
 
     /// Tells of one rule that keeps the pod here; none where it has no part in it.
     func reasons(of pod: Int, _ rule: Finding.Rule) -> [UnschedulableReason] {
-        if rule == .pinnedPod { return checks.lastingTrouble(of: pod, on: node).map { [$0] } ?? [] }
+        if rule == .pinnedPod { return context.permanentReason(for: pod, on: node).map { [$0] } ?? [] }
         let (why, fix): (Message, Message) =
             switch rule {
             case .noRoom: lackOfRoom(pod)
@@ -109,7 +109,7 @@ struct UnschedulableReasons {
         let count = state.podsOnNode[node].count - 1
         let why: Message =
             lack.map { ": \($0.text(indexed))\(reserve(of: $0, from: pod))" }
-            ?? " together with the \(count, "other \(checks.terms.pod)") of \(checks.name(node))"
+            ?? " together with the \(count, "other \(context.wording.pod)") of \(context.nodeName(node))"
             + (scarcity(on: others) ?? ", though it does alone")
         return (
             "fits on no other node after all waves that can be planned\(why)",
@@ -151,13 +151,13 @@ struct UnschedulableReasons {
         let avoids = state.relations.kind(of: pod).avoids
         let taken = others.filter { other in avoids.contains { trial.relations.count($0, at: other) > 0 } }
         let example = taken.lazy.compactMap { state.neighbour(of: pod, near: $0, leaving: node) }.first
-        let which: Message = example.map { ", as \(indexed.pod($0.pod).id) on \(checks.name($0.node))" } ?? ""
+        let which: Message = example.map { ", as \(indexed.pod($0.pod).id) on \(context.nodeName($0.node))" } ?? ""
         return (
-            "must not stand beside \(checks.terms.pod)s that stand on \(taken.count) of the "
+            "must not stand beside \(context.wording.pod)s that stand on \(taken.count) of the "
                 + "\(others.count, "other node") it may run on\(which)",
             "add a node it may run on"
-                + (checks.maySpareOne(of: pod) ? ", or scale the \(checks.terms.pod)s down by one" : "")
-                + checks.terms.joining
+                + (context.canScaleDown(workloadOf: pod) ? ", or scale the \(context.wording.pod)s down by one" : "")
+                + context.wording.joining
         )
     }
 

@@ -49,20 +49,19 @@ package struct Planner: Sendable {
         let waivers = Waivers(policy: policy, moment: createdAt, ownCordons: ownCordons)
         let indexed = IndexedCluster(cluster, waivers: waivers, letsPodsWait: campaign.letsPodsWait)
         let ledger = BudgetLedger(cluster: cluster, defaultBudget: policy.defaultBudget, waivers: waivers)
-        var checks = PreflightChecks(
+        let context = PreflightContext(
             indexed: indexed,
             ledger: ledger,
-            campaign: campaign,
+            request: campaign,
             waivers: waivers,
             estimates: estimates,
-            playbook: playbook,
-            detail: detail
+            playbook: playbook
         )
-        checks.machineFindings = machineFindings
-        checks.look()
-        let task = drainTask(for: checks.able, indexed)
+        var preflight = PreflightRunner(context: context, detail: detail)
+        preflight.runBeforeSearch(machineFindings: machineFindings)
+        let task = drainTask(for: preflight.report.drainableNodes, indexed)
         var start = WaveState(indexed: indexed, ledger: ledger, task: task)
-        start.podsWaitingForNode = checks.podsWaitingForNode
+        start.podsWaitingForNode = preflight.report.podsWaitingForNode
         let writer = WaveWriter(
             indexed: indexed,
             ledger: ledger,
@@ -80,11 +79,8 @@ package struct Planner: Sendable {
         let (draft, end) = search.best(from: start)
         let planned = draft.waves.flatMap(\.nodes)
         let settled = Set(planned + draft.left)
-        if detail == .everything { checks.noteWrongNodes(draft) }
-        if detail >= .obstacles {
-            checks.noteLeft(draft, start: start, end: end, waiting: task.nodes.filter { !settled.contains($0) })
-        }
-        if detail == .everything { checks.close(draft, end: end) }
+        let untriedNodes = task.nodes.filter { !settled.contains($0) }
+        preflight.runAfterSearch(WaveSearchOutcome(draft: draft, start: start, end: end, untriedNodes: untriedNodes))
         let bounds = PlanBounds(
             indexed: indexed,
             ledger: ledger,
@@ -98,7 +94,7 @@ package struct Planner: Sendable {
             createdAt: createdAt,
             namesReplacedAt: cluster.namesReplacedAt,
             waves: writer.waves(draft.waves),
-            findings: checks.sortedFindings,
+            findings: preflight.report.findings.inReadingOrder,
             bounds: bounds.bounds
         )
     }

@@ -1,0 +1,51 @@
+import ClusterModel
+
+/// Warns about workloads that run on one CPU architecture, and can only move to another one.
+///
+/// This is only a warning: most images support several architectures, and the cluster does not show which.
+struct CPUArchitectureCheck: PreflightCheck {
+    let context: PreflightContext
+    let drainOrder: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        let architectures = cluster.nodes.map(\.architecture)
+        if Set(architectures.compactMap(\.self)).count < 2 { return result }
+        let first = context.firstEvictedPods(on: drainOrder) { pod, node in
+            mustChangeArchitecture(pod, from: node, architectures)
+        }
+        if first.isEmpty { return result }
+        var architecturesInUse: [WorkloadID: Set<String>] = [:]
+        for pod in cluster.pods.indices where cluster.pods[pod].phase == .running {
+            guard let id = cluster.pods[pod].workload, first[id] != nil else { continue }
+            if let current = context.indexed.home[pod].flatMap({ architectures[$0] }) {
+                architecturesInUse[id, default: []].insert(current)
+            }
+        }
+        for (id, pod) in first.sorted(by: { $0.key < $1.key }) {
+            guard let inUse = architecturesInUse[id], inUse.count == 1, let current = inUse.first else { continue }
+            result.add(
+                Finding(
+                    rule: .wrongNode,
+                    severity: .warning,
+                    pod: context.indexed.pod(pod).id,
+                    workload: id,
+                    message:
+                        "\(id) runs on \(current), and all other nodes that it may run on have another architecture",
+                    fix: "make sure that its images are built for that as well, or add a node with \(current)"
+                )
+            )
+        }
+        return result
+    }
+
+    /// True if all other eligible nodes have another architecture, and the pod selects no architecture itself.
+    private func mustChangeArchitecture(_ pod: Int, from node: Int, _ architectures: [String?]) -> Bool {
+        guard let current = architectures[node] else { return false }
+        let others = context.indexed.places.nodes(for: pod).lazy.filter { $0 != node }
+        if others.isEmpty || others.contains(where: { architectures[$0] ?? current == current }) { return false }
+        let spec = context.indexed.pod(pod)
+        let keys = spec.nodeAffinity.flatMap(\.matchExpressions).map(\.key) + spec.nodeSelector.keys
+        return spec.phase == .running && !keys.contains { $0.hasSuffix("kubernetes.io/arch") }
+    }
+}

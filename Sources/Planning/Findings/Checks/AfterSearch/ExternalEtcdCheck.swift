@@ -1,0 +1,26 @@
+import ClusterModel
+
+/// Reports that the quorum of an external etcd is not checked. Its machines might be nodes under other addresses.
+struct ExternalEtcdCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard context.indexed.controlPlane.members.isEmpty, !cluster.storeHosts.isEmpty else { return result }
+        guard let first = nodes.first(where: context.indexed.servesAPI) else { return result }
+        let isServerDown = cluster.nodes.indices.contains { context.indexed.servesAPI($0) && !cluster.nodes[$0].ready }
+        result.add(
+            Finding(
+                rule: .controlPlaneQuorum,
+                severity: isServerDown ? .warning : .note,
+                node: nodeName(first),
+                message:
+                    "\(cluster.store) runs on \(cluster.storeHosts.sorted().joined(separator: ", ")), and no node has such an "
+                    + "address: its majority is not checked",
+                fix: "nothing, if these machines are no nodes of this cluster"
+            )
+        )
+        return result
+    }
+}

@@ -1,0 +1,29 @@
+import ClusterModel
+
+/// Warns once about each workload whose replacement pod may be scheduled to a node on which its images cannot run.
+struct ImageAvailabilityCheck: PreflightCheck {
+    let context: PreflightContext
+    let drainOrder: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard context.indexed.places.hasMisschedulingNodes else { return result }
+        let first = context.firstEvictedPods(on: drainOrder) { pod, _ in
+            context.indexed.places.misschedulingNode(for: pod) != nil
+        }
+        for (id, pod) in first.sorted(by: { $0.key < $1.key }) {
+            guard let (why, fix) = context.misschedulingReason(pod) else { continue }
+            result.add(
+                Finding(
+                    rule: .wrongNode,
+                    severity: .warning,
+                    pod: context.indexed.pod(pod).id,
+                    workload: id,
+                    message: "\(id) may not come back: \(why)",
+                    fix: fix
+                )
+            )
+        }
+        return result
+    }
+}

@@ -1,0 +1,37 @@
+import ClusterModel
+
+/// Adds one note about the pods of Jobs that the drains evict or wait for.
+struct JobRestartCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        let pods = nodes.flatMap { node in
+            context.indexed.evictablePods[node].filter {
+                context.indexed.marks[$0].contains(.job) && context.indexed.pod($0).workload != nil
+            }
+        }
+        guard let first = pods.min() else { return result }
+        let id = context.indexed.pod(first).id
+        let subject: Message =
+            pods.count == 1
+            ? "\(id) is a \(wording.pod) of a Job" : "\(pods.count) \(wording.pod)s, such as \(id), belong to Jobs"
+        let (message, fix): (Message, Message)
+        switch context.waivers.policy.jobs {
+        case .evict:
+            (message, fix) = (
+                "\(subject): " + wording.own("after an eviction the work starts from the beginning"),
+                "wait until the Jobs have ended, or let the drain wait for them: --jobs wait:30m"
+            )
+        case .wait(let timeout):
+            (message, fix) = (
+                "\(subject): \(context.jobWaitText(timeout: timeout))",
+                "nothing to do if the Jobs end in time"
+            )
+        case .never: return result
+        }
+        result.add(Finding(rule: .jobRunning, severity: .note, pod: id, message: message, fix: fix))
+        return result
+    }
+}

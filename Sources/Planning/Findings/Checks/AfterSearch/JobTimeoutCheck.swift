@@ -1,0 +1,46 @@
+import ClusterModel
+
+/// With `--jobs wait`, warns about Jobs that would fail or block the drain if they run longer than the drain waits.
+struct JobTimeoutCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard case .wait(let timeout) = context.waivers.policy.jobs else { return result }
+        let risks = Caveats(cluster)
+        var reported: Set<String> = []
+        for node in nodes {
+            for pod in context.indexed.evictablePods[node] where context.indexed.marks[pod].contains(.job) {
+                let id = context.indexed.pod(pod).id
+                guard let job = context.indexed.pod(pod).workload, let harm = harm(byEvicting: pod, risks),
+                    reported.insert("\(job): \(harm)").inserted
+                else { continue }
+                result.add(
+                    Finding(
+                        rule: .evictionForbidden,
+                        severity: .warning,
+                        node: nodeName(node),
+                        pod: id,
+                        workload: job,
+                        message: "\(id): \(context.jobWaitText(timeout: timeout)): \(harm)",
+                        fix: "plan again once the Job has ended, or give it more time with --jobs wait:DURATION"
+                    )
+                )
+            }
+        }
+        return result
+    }
+
+    /// Describes the harm that the eviction of a Job's pod does. Nil if there is none.
+    private func harm(byEvicting pod: Int, _ risks: Caveats) -> Message? {
+        if let failures = context.jobFailures(of: pod)?.failures, failures.spare == 0 {
+            return "its Job would end for good, as it allows no further failure (backoffLimit \(failures.limit))"
+        }
+        for case .forbidden(let why, _) in risks.of(context.indexed.pod(pod)) { return why }
+        let budget = cluster.budgets.indices.first {
+            context.ledger.limits[$0].allowed == 0 && cluster.budgets[$0].selects(context.indexed.pod(pod))
+        }
+        return budget.map { "\(context.title(of: context.ledger.limits[$0])) would refuse that" }
+    }
+}

@@ -1,0 +1,82 @@
+import ClusterModel
+
+/// Warns that the scheduler may preempt pods of a lower priority for a pod that waits for its node.
+struct PreemptionCheck: PreflightCheck {
+    let context: PreflightContext
+    let draft: Draft
+    /// The task with which the search began.
+    let task: DrainTask
+
+    /// The check simulates at most this many pods, because each one is slow in a large cluster.
+    private static let maxPods = 100
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        let waiting = draft.waits == 0 ? [] : waitingPodsThatMayPreempt()
+        guard let last = waiting.lastIndex(where: { !$0.isEmpty }) else { return result }
+        let (pods, healthy) = (cluster.pods, context.countHealthyPods())
+        var state = WaveState(indexed: context.indexed, ledger: context.ledger, task: task)
+        var reported: Set<WorkloadID?> = []
+        var attempts = 0
+        for (wave, moves) in zip(draft.waves, waiting).prefix(last + 1) {
+            var found: [(DraftWave.Move, WaveState.Preemption)] = []
+            state.replay(wave) { state in
+                for move in moves where attempts < Self.maxPods {
+                    attempts += 1
+                    if let preemption = state.preemption(for: move.pod) { found.append((move, preemption)) }
+                }
+            }
+            // A workload may lose one pod to each waiting pod.
+            let victims = found.flatMap(\.1.victims)
+            for (move, preemption) in found where reported.insert(pods[move.pod].workload).inserted {
+                result.add(warning(for: move, preemption, among: victims, wave, healthy))
+            }
+        }
+        return result
+    }
+
+    /// Returns, for each wave, the pods that wait for their node and have a higher priority than some other pod.
+    private func waitingPodsThatMayPreempt() -> [[DraftWave.Move]] {
+        let pods = cluster.pods
+        let lowest = cluster.podRows.reduce(Int.max) { min($0, pods[$1.lowerBound].priority) }
+        return draft.waves.map { wave in
+            if wave.waits == 0 { return [] }
+            return wave.moves.filter { move in
+                let pod = pods[move.pod]
+                return move.from == move.to && context.indexed.fate[move.pod] != .ends && pod.priority > lowest
+                    && pod.preempts && !pod.toleratesCordon
+            }
+        }
+    }
+
+    /// - Parameter victims: The pods that may be preempted in this wave, once for each pod that may preempt them.
+    private func warning(
+        for move: DraftWave.Move,
+        _ preemption: WaveState.Preemption,
+        among victims: [Int],
+        _ wave: DraftWave,
+        _ healthy: [WorkloadID: Int]
+    ) -> Finding {
+        let (pod, home) = (context.indexed.pod(move.pod), nodeName(move.from))
+        let victim = context.indexed.pod(preemption.victims[0])
+        let victimName = victim.workload.map { "\($0)" } ?? "\(victim.id)"
+        let remaining: Message? = victim.workload.flatMap { id in
+            healthy[id].map { all -> Message in
+                let waiting = wave.moves.filter { $0.from == $0.to }.map(\.pod)
+                let gone = (victims + waiting).count { context.indexed.pod($0).workload == id }
+                return ": as few as \(max(0, all - gone)) of \(all) pods may be left"
+            }
+        }
+        let budgetNote: Message = preemption.protected > 0 ? "; the PDB does not prevent that" : ""
+        return Finding(
+            rule: .preemption,
+            severity: .warning,
+            node: home,
+            pod: pod.id,
+            message:
+                "\(pod.id) may take the room of \(victimName) on \(nodeName(preemption.node)) while \(home) is out, as its "
+                + "priority is higher\(remaining ?? "")\(budgetNote)",
+            fix: "nothing, if the priorities are meant so; otherwise add a node with room for \(pod.id)"
+        )
+    }
+}

@@ -1,0 +1,35 @@
+import ClusterModel
+
+/// Warns once about each Vault or OpenBao workload, because its replacement pods start sealed.
+///
+/// The cluster does not show whether auto-unseal is configured. Workloads of an operator are skipped: it unseals them.
+struct SealedVaultCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        let servers = Set(cluster.places { $0.unsealer != nil })
+        if servers.isEmpty { return result }
+        let first = context.firstEvictedPods(on: nodes) { pod, _ in servers.contains(pod) }
+        for (id, index) in first.sorted(by: { $0.key < $1.key }) where cluster.workloads[id]?.owner == nil {
+            let pod = context.indexed.pod(index)
+            guard let unsealer = pod.unsealer else { continue }
+            let command: Message =
+                "kubectl -n \(pod.id.namespace) exec -ti \(pod.id.name) -- \(unsealer) operator unseal"
+            result.add(
+                Finding(
+                    rule: .sealedVault,
+                    severity: .warning,
+                    pod: pod.id,
+                    workload: id,
+                    message:
+                        "\(id) comes back sealed, unless auto-unseal is set up: a new pod is not Ready until somebody "
+                        + "unseals it",
+                    fix: "have the unseal keys ready, and unseal each new pod: \(command: command)"
+                )
+            )
+        }
+        return result
+    }
+}

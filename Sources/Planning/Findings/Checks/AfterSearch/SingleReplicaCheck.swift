@@ -1,0 +1,66 @@
+import ClusterModel
+
+/// Reports workloads that are down while their only pod moves.
+struct SingleReplicaCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        var singlePods: [WorkloadID: Int] = [:]
+        for node in nodes {
+            for index in context.indexed.evictablePods[node] where context.indexed.marks[index].contains(.single) {
+                let pod = context.indexed.pod(index)
+                if let workload = pod.workload, pod.phase != .pending { singlePods[workload] = index }
+            }
+        }
+        let members = context.replicatedMembers(among: singlePods)
+        for (workload, index) in singlePods.sorted(by: { $0.key < $1.key }) where !members.contains(workload) {
+            let pod = context.indexed.pod(index)
+            // A volume that is created for each new pod does not count, because its data is lost in any case.
+            let hasData = cluster.volumes(of: pod).contains { $0.binding != .waitsForPod } || pod.hostFolder != nil
+            result.add(
+                Finding(
+                    rule: .singleReplica,
+                    severity: workload.helpsCluster ? .note : .warning,
+                    node: pod.node,
+                    pod: pod.id,
+                    workload: workload,
+                    message: "\(workload) has 1 replica and is down while \(pod.id) moves",
+                    fix: hasData
+                        ? "accept the outage, and choose a quiet time for it: a second replica would not have its data"
+                        : workload.singleReplicaFix(
+                            for: pod,
+                            of: cluster.workloads[workload],
+                            cluster.autoscalers[workload]
+                        )
+                )
+            )
+        }
+        return result
+    }
+}
+
+extension WorkloadID {
+    /// Suggests how to avoid the outage. The text is cautious, because many controllers and caches cannot run twice.
+    ///
+    /// - Parameters:
+    ///   - workload: Its owner, if any, would revert a direct change of the replicas.
+    ///   - autoscaler: The name of the HorizontalPodAutoscaler that sets the replicas.
+    fileprivate func singleReplicaFix(for pod: Pod, of workload: Workload?, _ autoscaler: String?) -> Message {
+        let owner = workload?.owner
+        let acceptOutage: Message = "accept the outage, and choose a quiet time for it"
+        let addReplica: Message = "accept the outage; if it can run twice, add a replica first"
+        // A LeaderWorkerSet creates one workload for each group, which the group's leader pod owns.
+        if owner?.kind == "Pod" || workload?.isRecreated == true { return acceptOutage }
+        if let owner { return "\(addReplica), in the \(owner.kind) \(owner.name) that manages the \(kind)" }
+        // Each replica would have different data, and requests would reach either of them.
+        if kind == "StatefulSet" || pod.hasEmptyDir { return acceptOutage }
+        if let autoscaler { return "\(addReplica): set minReplicas of its HorizontalPodAutoscaler \(autoscaler) to 2" }
+        guard isScalable else {
+            return "\(addReplica), where the number of the \(kind) \(name) is set"
+        }
+        let command: Message = "kubectl -n \(namespace) scale \(kind.lowercased()) \(name) --replicas=2"
+        return "\(addReplica): \(command: command)"
+    }
+}

@@ -1,0 +1,72 @@
+import ClusterModel
+
+/// Warns about admission webhooks with `failurePolicy: Fail` that are unavailable during a drain.
+///
+/// This happens if one pod serves the webhook, or if all its pods wait for their node. Each pod gets one warning,
+/// because a pod often serves one webhook for each kind of object.
+struct WebhookOutageCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+    let draft: Draft
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        let namespaces = Set(cluster.webhooks.map(\.service.namespace))
+        if namespaces.isEmpty { return result }
+        let candidates = cluster.pods.indices.filter { namespaces.contains(cluster.pods[$0].id.namespace) }
+        let waitingByWave = draft.waves.filter { $0.waits > 0 }.map { wave in
+            Set(wave.moves.filter { $0.from == $0.to }.map(\.pod))
+        }
+        var webhooksByPod: [Int: [AdmissionWebhook]] = [:]
+        for webhook in cluster.webhooks {
+            let endpoints = candidates.filter {
+                cluster.pods[$0].isHealthy && webhook.isAnswered(by: cluster.pods[$0])
+            }
+            guard let pod = endpoints.first, let node = context.indexed.home[pod],
+                endpoints.count == 1 || waitingByWave.contains(where: { $0.isSuperset(of: endpoints) })
+            else { continue }
+            guard nodes.contains(node), context.indexed.evictablePods[node].contains(pod) else { continue }
+            webhooksByPod[pod, default: []].append(webhook)
+        }
+        result.podsWithExplainedOutage = Set(webhooksByPod.keys.map { cluster.pods[$0].id })
+        for (pod, webhooks) in webhooksByPod.sorted(by: { $0.key < $1.key }) {
+            result.add(warning(for: webhooks, servedBy: cluster.pods[pod]))
+        }
+        return result
+    }
+
+    private func warning(for webhooks: [AdmissionWebhook], servedBy pod: Pod) -> Finding {
+        let scope = webhooks.reduce(into: AdmissionWebhook.Scope()) { $0.formUnion($1.scope) }
+        let coversPods = !scope.isDisjoint(with: [.pods, .somePods])
+        let effect: Message =
+            scope.contains(.bindings)
+            ? "the scheduler can place no pod"
+            : scope.contains(.pods)
+                ? "no pod can be created"
+                : coversPods
+                    ? "the pods that it judges cannot be created" : "the API refuses the requests that it judges"
+        let namespace = cluster.namespaces[pod.id.namespace, default: [:]]
+        let coversOwnPod = webhooks.contains { $0.judges(pod, inNamespaceWith: namespace) }
+        // A validating and a mutating webhook often have the same name.
+        let names = Set(webhooks.map(\.name)).sorted()
+        let isRecreated = pod.workload.flatMap { cluster.workloads[$0] }?.isRecreated == true
+        let subject: Message =
+            names.count == 1 ? "the webhook \(names[0])" : "\(names.count) webhooks, such as \(names[0])"
+        let others = cluster.pods.count { $0.id != pod.id && $0.isHealthy && webhooks[0].isAnswered(by: $0) }
+        let servers: Message = others == 0 ? "\(pod.id) alone answers" : "\(pod.id) and \(others, "other pod") answer"
+        let moment: Message = others == 0 ? "while it moves" : "while they wait for their node"
+        let deadlock: Message = others > 0 && coversOwnPod ? ", and they cannot be recreated either" : ""
+        return Finding(
+            rule: .loneWebhook,
+            severity: .warning,
+            node: pod.node,
+            pod: pod.id,
+            message: "\(servers) \(subject), which must not fail: \(moment), \(effect)\(deadlock)",
+            fix: (others > 0 ? "let one of them run on another node, or " : "")
+                + (isRecreated || others > 0
+                    ? "" : "give it a second replica for the maintenance, if it can run twice, or ")
+                + (coversOwnPod ? "except its own namespace from the webhook, or " : "")
+                + "choose a quiet time for it"
+        )
+    }
+}

@@ -1,0 +1,118 @@
+import ClusterModel
+
+/// Warns if the budgets let one wave evict all pods of a workload, or so many that the workload loses its quorum.
+struct WorkloadOutageCheck: PreflightCheck {
+    let context: PreflightContext
+    let draft: Draft
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        var reported: Set<WorkloadID> = []
+        // Few plans need the counts, and counting reads every pod.
+        lazy var healthy = context.countHealthyPods()
+        for wave in draft.waves {
+            let limits = Set(wave.spent.filter { mayCauseOutage($0.limit, $0.evictions) }.map(\.limit))
+            if limits.isEmpty, wave.moves.allSatisfy({ coveringLimit(of: $0.pod) != nil }) { continue }
+            for (id, moves) in healthyMoves(in: wave, under: limits).sorted(by: { $0.key < $1.key })
+            where !reported.contains(id) {
+                guard let all = healthy[id] else { continue }
+                let limit = coveringLimit(of: moves[0].pod)
+                let waiting = moves.count { $0.from == $0.to }
+                // The wave evicts further pods only after the first ones are healthy again.
+                let atOnce = max(waiting, min(moves.count, limit.map { context.ledger.allowed[$0] } ?? .max))
+                if atOnce == all, atOnce > 1, waiting == 0 {
+                    result.add(outageWarning(for: id, moves, limit.map { context.ledger.limits[$0] }))
+                } else if let members = cluster.membersThatVote(of: id), 2 * (all - atOnce) <= members, atOnce < all {
+                    result.add(
+                        quorumWarning(
+                            for: id,
+                            remaining: all - atOnce,
+                            of: members,
+                            limit.map { context.ledger.limits[$0] }
+                        )
+                    )
+                } else {
+                    continue
+                }
+                reported.insert(id)
+            }
+        }
+        return result
+    }
+
+    /// True if this many evictions under the limit may take down a workload, or its quorum.
+    private func mayCauseOutage(_ index: Int, _ evictions: Int) -> Bool {
+        if context.ledger.nodewise.contains(index) { return false }
+        let limit = context.ledger.limits[index]
+        if limit.workloads.keys.contains(where: { cluster.membersThatVote(of: $0) != nil }) { return true }
+        return min(evictions, limit.allowed) >= (limit.workloads.count > 1 ? 2 : max(2, limit.healthy))
+    }
+
+    /// Groups by workload the moves of healthy pods that are covered by one of these limits, or by no limit at all.
+    private func healthyMoves(in wave: DraftWave, under limits: Set<Int>) -> [WorkloadID: [DraftWave.Move]] {
+        var found: [WorkloadID: [DraftWave.Move]] = [:]
+        for move in wave.moves {
+            if let limit = coveringLimit(of: move.pod), !limits.contains(limit) { continue }
+            let pod = context.indexed.pod(move.pod)
+            guard pod.isHealthy, !pod.waitsForSuccessor, !pod.startsFirst, pod.role == .moves, let id = pod.workload
+            else {
+                continue
+            }
+            found[id, default: []].append(move)
+        }
+        return found
+    }
+
+    private func coveringLimit(of pod: Int) -> Int? {
+        var found: Int?
+        context.ledger.forEachLimit(of: pod) { found = $0 }
+        return found
+    }
+
+    private func quorumWarning(
+        for workload: WorkloadID,
+        remaining: Int,
+        of members: Int,
+        _ limit: DisruptionLimit?
+    ) -> Finding {
+        Finding(
+            rule: .lostMajority,
+            severity: .warning,
+            workload: workload,
+            message:
+                "only \(remaining) of \(members) members of \(workload) stay healthy in one wave\(cause(for: limit)): if they vote, "
+                + "as those of etcd do, their majority is lost meanwhile",
+            fix: "make all members healthy first, and keep them on different nodes, unless they need no majority"
+        )
+    }
+
+    /// Explains why so many evictions are allowed at once.
+    private func cause(for limit: DisruptionLimit?) -> Message {
+        guard let limit else { return ", as nothing limits how many leave at once" }
+        return limit.waived == nil ? "" : ", as the budget of \(limit.name) is waived"
+    }
+
+    private func outageWarning(
+        for workload: WorkloadID,
+        _ moves: [DraftWave.Move],
+        _ limit: DisruptionLimit?
+    ) -> Finding {
+        let nodes = Set(moves.map { nodeName($0.from) }).sorted()
+        let nodesText: Message =
+            nodes.count > 2 ? "\(nodes.count) nodes" : nodes.map { "\($0)" }.joined(separator: " and ")
+        let budget: Message =
+            limit.map { "\(context.title(of: $0)) lets" } ?? "no \(wording.budget) counts \(workload), which lets"
+        let change: Message? = limit.map {
+            $0.isDefault ? "lower the default budget to 1" : "\(wording.limiting) in \($0.name)"
+        }
+        return Finding(
+            rule: .wideBudget,
+            severity: .warning,
+            workload: workload,
+            message:
+                "\(budget) all \(moves.count) \(wording.pod)s of \(workload) leave \(nodesText) at once: it is down until new ones "
+                + "are Ready",
+            fix: "\(change ?? "plan with a default budget of 1"), or accept the outage"
+        )
+    }
+}

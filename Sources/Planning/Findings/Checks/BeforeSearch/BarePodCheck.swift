@@ -1,0 +1,30 @@
+import ClusterModel
+
+/// Blocks a node with a pod that has no controller, because nothing recreates such a pod.
+struct BarePodCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        for node in nodes {
+            for bare in context.indexed.evictablePods[node] where context.indexed.marks[bare].contains(.bare) {
+                let isBatch = cluster.pods[bare].isBatch
+                // `RunningJobCheck` blocks the node for this pod, and a `bare-pod` waiver does not change that.
+                if isBatch, context.waivers.policy.jobs == .never { continue }
+                let pod = cluster.pods[bare].id
+                result.add(
+                    PreflightObstacle(
+                        node: node,
+                        rule: .barePod,
+                        pod: pod,
+                        subjects: ["\(pod)", nodeName(node)],
+                        message: "\(pod) \(wording.loose)",
+                        fix: isBatch ? "plan again once it has ended, or delete it" : wording.owning
+                    )
+                )
+            }
+        }
+        return result
+    }
+}

@@ -1,0 +1,151 @@
+import ClusterModel
+
+/// Blocks a node if etcd would lose its quorum without it, or if it runs the last working API server.
+struct ControlPlaneQuorumCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        let plane = context.indexed.controlPlane
+        for node in nodes {
+            let obstacle =
+                quorumObstacle(node, store: cluster.store, plane.members, voters: plane.voters)
+                ?? quorumObstacle(
+                    node,
+                    store: "the etcd for events",
+                    plane.eventMembers,
+                    voters: plane.eventMembers.count
+                )
+                ?? lastServerObstacle(node)
+            if let obstacle {
+                result.add(obstacle)
+            } else if let warning = outageWarning(node) {
+                result.add(warning)
+            }
+        }
+        return result
+    }
+
+    /// Never blocks a cluster with one or two members. Such a cluster loses its quorum in any maintenance.
+    private func quorumObstacle(
+        _ node: Int,
+        store: String,
+        _ members: [String: ControlPlane.Health],
+        voters: Int
+    ) -> PreflightObstacle? {
+        guard members[nodeName(node)] != nil, members.count >= 3 else { return nil }
+        let majority = voters / 2 + 1
+        let unavailable = unavailableMembers(of: store, among: members, except: nodeName(node))
+        let available = members.count - 1 - unavailable.count
+        guard available < majority, let first = unavailable.first else { return nil }
+        let quorum: Message = voters < members.count ? "a majority of its \(voters) voters" : "a majority"
+        return PreflightObstacle(
+            node: node,
+            rule: .controlPlaneQuorum,
+            message:
+                "without \(nodeName(node)) only \(available) of \(members.count) members of \(store) are in service, "
+                + "and \(quorum) is \(majority): \(unavailable.map(\.why).joined(separator: "; "))",
+            fix: first.fix
+        )
+    }
+
+    private func lastServerObstacle(_ node: Int) -> PreflightObstacle? {
+        let servers = context.indexed.controlPlane.servers
+        guard servers[nodeName(node)] != nil, servers.count > 1 else { return nil }
+        let unavailable = unavailableMembers(of: "API server", among: servers, except: nodeName(node))
+        guard unavailable.count == servers.count - 1, let first = unavailable.first else { return nil }
+        return PreflightObstacle(
+            node: node,
+            rule: .controlPlaneQuorum,
+            message:
+                "without \(nodeName(node)) no node would serve the API: \(unavailable.map(\.why).joined(separator: "; "))",
+            fix: first.fix
+        )
+    }
+
+    /// Warns if the control plane is too small to stay available without the node.
+    private func outageWarning(_ node: Int) -> Finding? {
+        let plane = context.indexed.controlPlane
+        let isServer = plane.servers[nodeName(node)] != nil
+        let hasFewMembers = plane.members[nodeName(node)] != nil && plane.members.count < 3
+        guard hasFewMembers || isServer && plane.servers.count == 1 else { return nil }
+        let hasFewServers = isServer && plane.servers.count < 3
+        let kind = hasFewServers ? wording.server : "etcd node"
+        let count = hasFewServers ? plane.servers.count : plane.members.count
+        return Finding(
+            rule: .controlPlaneQuorum,
+            severity: .warning,
+            node: nodeName(node),
+            message: "the cluster has \(count, kind): the API may not answer while \(nodeName(node)) is out",
+            fix: "have three \(kind)s, or plan for an outage of the API"
+        )
+    }
+
+    /// Returns the other members that are out of service, sorted by name.
+    private func unavailableMembers(
+        of component: String,
+        among nodes: [String: ControlPlane.Health],
+        except name: String
+    ) -> [UnavailableMember] {
+        nodes.filter { $0.key != name }.sorted { $0.key < $1.key }.compactMap { other, health in
+            let node = cluster.node(other)
+            return node.flatMap { unavailability(of: $0) }
+                ?? UnavailableMember(of: component, on: other, health, staticPods: node?.staticPodFolder)
+        }
+    }
+
+    /// A node that this run or user has cordoned still counts as available, because it is uncordoned after its
+    /// maintenance.
+    private func unavailability(of node: Node) -> UnavailableMember? {
+        let isWaived = Waivers.foreignRules.contains { context.waivers.waives($0, [node.name]) }
+        if !node.ready { return UnavailableMember(why: "\(node.name) is not Ready", fix: "repair \(node.name) first") }
+        if let maintenance = context.externalMaintenance[node.name], maintenance.takesNodeOut, !isWaived {
+            let fix: Message = "wait until \(maintenance.worker) is done with \(node.name), then plan again"
+            return UnavailableMember(why: maintenance.description(on: node.name), fix: fix)
+        }
+        if node.unschedulable, node.cordonOwner == nil, !isWaived, context.waivers.ownCordon(of: node.name) == nil {
+            let hint: Message = context.externalMaintenance[node.name].map { ", and \($0.description(on: "it"))" } ?? ""
+            let why: Message = "somebody has \(wording.cordoned) \(node.name)\(hint)"
+            return UnavailableMember(why: why, fix: "ask who did, and wait until they are done")
+        }
+        return nil
+    }
+}
+
+/// Why a control-plane node does not count as available, and how to fix that.
+private struct UnavailableMember {
+    var why: Message
+    var fix: Message
+}
+
+extension UnavailableMember {
+    /// Nil if the component is healthy.
+    ///
+    /// - Parameter staticPods: The folder of the static pod manifests on the node, if the user can access it.
+    fileprivate init?(of component: String, on node: String, _ health: ControlPlane.Health, staticPods: String?) {
+        switch health {
+        case .sound: return nil
+        case .notReady(let pod):
+            self.init(why: "\(pod) is not Ready", fix: "repair \(pod) on \(node) first: look at its log")
+        case .missing:
+            self.init(
+                why: "\(node) has no pod of its \(component), as the others have",
+                fix: "look at the kubelet of \(node), and at its static pods" + (staticPods.map { " in \($0)" } ?? "")
+            )
+        case .withoutVote(let fault):
+            let condition = "\(VoteFault.condition)=False, \(fault.rawValue)"
+            if fault == .learner {
+                self.init(
+                    why: "the member of \(component) on \(node) has no vote yet (\(condition))",
+                    fix: "wait until it has one, then plan again"
+                )
+            } else {
+                self.init(
+                    why: "the member of \(component) on \(node) is not healthy (\(condition))",
+                    fix: "repair it first: look at the log of k3s or rke2-server on \(node)"
+                )
+            }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+import ClusterModel
+
+/// Reports pods that tolerate a cordon.
+///
+/// A run evicts such a pod once. If the pod returns to the same node, it is down during the maintenance.
+struct CordonTolerationCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        for node in nodes {
+            let tolerant = context.indexed.evictablePods[node].filter {
+                context.indexed.marks[$0].contains(.toleratesCordon)
+            }
+            let pods = tolerant.map { context.indexed.pod($0) }
+            guard let first = pods.first else { continue }
+            let message: Message =
+                pods.count == 1
+                ? "\(first.id) tolerates a cordon: it may come back to \(nodeName(node)), and is then down during its maintenance"
+                : "\(pods.count, "pod"), such as \(first.id), tolerate a cordon: they may come back to \(nodeName(node)), "
+                    + "and are then down during its maintenance"
+            result.add(
+                Finding(
+                    rule: .toleratesCordon,
+                    severity: .note,
+                    node: nodeName(node),
+                    pod: first.id,
+                    pods: pods.count,
+                    message: message,
+                    fix: "nothing: the drain does not wait for \(pods.count == 1 ? "it" : "them")"
+                )
+            )
+            checkBudgets(of: tolerant, on: node, into: &result)
+        }
+        return result
+    }
+
+    /// Warns about budgets that allow these pods to be evicted one by one, but not to be down together.
+    private func checkBudgets(of tolerant: [Int], on node: Int, into result: inout PreflightCheckResult) {
+        var podsByLimit: [Int: [Int]] = [:]
+        for pod in tolerant {
+            context.ledger.forEachLimit(of: pod) { podsByLimit[$0, default: []].append(pod) }
+        }
+        for (limitIndex, pods) in podsByLimit.sorted(by: { $0.key < $1.key })
+        where !context.ledger.nodewise.contains(limitIndex) {
+            let (limit, allowed) = (context.ledger.limits[limitIndex], context.ledger.allowed[limitIndex])
+            guard allowed > 0, pods.count > allowed, !limit.mayMissNode else { continue }
+            let pod = context.indexed.pod(pods[0])
+            result.add(
+                Finding(
+                    rule: .toleratesCordon,
+                    severity: .warning,
+                    node: nodeName(node),
+                    pod: pod.id,
+                    pods: pods.count,
+                    message:
+                        "\(pods.count) pods under \(context.title(of: limit)), such as \(pod.id), tolerate a cordon: if they all come back "
+                        + "to \(nodeName(node)), its drain fails, as only \(allowed) may be down with it",
+                    fix: context.fixToAllow(podsDown: pods.count, under: limit, pod.workload)
+                )
+            )
+        }
+    }
+}

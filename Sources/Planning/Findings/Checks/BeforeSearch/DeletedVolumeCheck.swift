@@ -1,0 +1,49 @@
+import ClusterModel
+
+/// Blocks a node with a pod whose claim or volume has been deleted.
+/// The eviction would lose the data, so no waiver helps.
+struct DeletedVolumeCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard cluster.volumes.values.contains(where: { $0.deletion != nil }) else { return result }
+        for node in nodes {
+            for index in context.indexed.evictablePods[node] where !context.indexed.pod(index).claims.isEmpty {
+                let pod = context.indexed.pod(index)
+                guard let volume = cluster.volumes(of: pod).first(where: { $0.deletion != nil }),
+                    case .bound(let volumeName) = volume.binding
+                else { continue }
+                let (why, fix) = Self.advice(on: volume, volumeName)
+                let message: Message = "\(pod.id) on \(nodeName(node)) must stay: \(why)"
+                result.add(
+                    PreflightObstacle(
+                        node: node,
+                        rule: .evictionForbidden,
+                        pod: pod.id,
+                        subjects: [],
+                        message: message,
+                        fix: fix
+                    )
+                )
+            }
+        }
+        return result
+    }
+
+    private static func advice(on volume: Volume, _ volumeName: String) -> (why: Message, fix: Message) {
+        guard volume.deletion == .claim else {
+            return (
+                "its PersistentVolume \(volumeName) has been deleted, and no node attaches it again",
+                "copy the data to a new claim, and let the next pod use that"
+            )
+        }
+        let retainPatch = #"{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}"#
+        let command: Message = "kubectl patch pv \(volumeName) -p '\(retainPatch)'"
+        return (
+            "its claim \(volume.claim) has been deleted, and goes with its data as soon as no pod uses it",
+            "copy the data to a new claim, and keep the volume until then: \(command: command)"
+        )
+    }
+}

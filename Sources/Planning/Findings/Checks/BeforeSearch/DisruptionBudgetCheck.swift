@@ -1,0 +1,54 @@
+import ClusterModel
+
+/// Blocks a node with a pod whose PDB or default budget allows no eviction.
+struct DisruptionBudgetCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        // Most plans explain no budget, and creating the explainer reads every pod.
+        lazy var explainer = ClosedBudgetExplainer(context: context)
+        // One budget may block hundreds of nodes, so each explanation is computed once.
+        var explanations: [Int: ClosedBudgetExplainer.Explanation] = [:]
+        let isClosed = context.ledger.limits.map { ($0.waived ?? $0.allowed) == 0 }
+        let unreplacedPods = podsWithoutReplacement()
+        for node in nodes {
+            var podsByLimit: [Int: [Int]] = [:]
+            for pod in context.indexed.evictablePods[node] + unreplacedPods[node, default: []] {
+                // If several PDBs select the pod, all of them are reported at once.
+                var limits = context.ledger.refusals[pod] ?? []
+                context.ledger.forEachLimit(of: pod) { if !limits.contains($0) { limits.append($0) } }
+                for limit in limits where isClosed[limit] {
+                    podsByLimit[limit, default: []].append(pod)
+                }
+            }
+            for (limitIndex, pods) in podsByLimit.sorted(by: { $0.key < $1.key }) {
+                let limit = context.ledger.limits[limitIndex]
+                let explanation = explanations[limitIndex] ?? explainer.explain(limit)
+                explanations[limitIndex] = explanation
+                result.add(
+                    PreflightObstacle(
+                        node: node,
+                        rule: explanation.rule,
+                        pod: pods.first.map { context.indexed.pod($0).id },
+                        budget: limit.budget,
+                        subjects: [limit.subject],
+                        message: "\(context.title(of: limit)) \(explanation.why)",
+                        fix: explanation.fix
+                    )
+                )
+            }
+        }
+        return result
+    }
+
+    /// Returns, by node, the pods that need no other node. A drain still evicts them, so their PDBs apply.
+    private func podsWithoutReplacement() -> [Int: [Int]] {
+        var pods: [Int: [Int]] = [:]
+        for index in cluster.places(whereTraits: { $0.role == .leavesWithNode }) where !cluster.pods[index].isFinished {
+            if let node = context.indexed.home[index] { pods[node, default: []].append(index) }
+        }
+        return pods
+    }
+}

@@ -1,0 +1,50 @@
+import ClusterModel
+
+/// Reports pods with a do-not-evict annotation.
+///
+/// Karpenter's annotation always blocks the node. The Cluster Autoscaler's annotation often only prevents a
+/// scale-down, so it blocks the node only if work would be lost.
+struct DoNotEvictCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        for node in nodes {
+            for pod in context.indexed.evictablePods[node] where context.indexed.marks[pod].contains(.veto) {
+                guard let annotation = cluster.pods[pod].veto else { continue }
+                let id = cluster.pods[pod].id
+                let message: Message =
+                    "\(id) on \(nodeName(node)) is not to be evicted, by its annotation \(annotation.rawValue)"
+                if cluster.pods[pod].isVetoed {
+                    // A pod of a workload with replicas never ends by itself.
+                    let mayEnd = cluster.pods[pod].workload?.keepsReplicas != true
+                    result.add(
+                        PreflightObstacle(
+                            node: node,
+                            rule: .evictionForbidden,
+                            pod: id,
+                            subjects: cluster.pods[pod].waiverSubjects + [nodeName(node)],
+                            message: message,
+                            fix: (mayEnd ? "wait until it has ended, " : "")
+                                + "ask its owner to take the annotation away, or waive it"
+                        )
+                    )
+                } else {
+                    let fix: Message = "nothing, if its owner knows: its controller recreates it"
+                    result.add(
+                        Finding(
+                            rule: .evictionForbidden,
+                            severity: .warning,
+                            node: nodeName(node),
+                            pod: id,
+                            message: message,
+                            fix: fix
+                        )
+                    )
+                }
+            }
+        }
+        return result
+    }
+}

@@ -1,0 +1,79 @@
+import ClusterModel
+
+/// Reports nodes that another controller, run or user has cordoned, is maintaining, or is about to delete.
+struct ExternalMaintenanceCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        for index in nodes {
+            let node = context.indexed.node(index)
+            let maintenance = context.externalMaintenance[node.name]
+            let owner = context.waivers.ownCordon(of: node.name)?.cordonOwner
+            // The user's own cordon has an implicit waiver, so this obstacle becomes a warning.
+            if let owner {
+                result.add(
+                    PreflightObstacle(
+                        node: index,
+                        rule: .foreignCordon,
+                        message: "\(node.name) was cordoned by \(owner)",
+                        fix: "nothing to do"
+                    )
+                )
+            }
+            if let maintenance, maintenance.isCertain {
+                result.add(
+                    PreflightObstacle(
+                        node: index,
+                        rule: .foreignWork,
+                        message: maintenance.description(on: node.name),
+                        fix: Self.fix(for: maintenance, on: node.name)
+                    )
+                )
+            } else if node.unschedulable, node.cordonOwner == nil, owner == nil {
+                result.add(
+                    PreflightObstacle(
+                        node: index,
+                        rule: .foreignCordon,
+                        message: "\(node.name) has been \(wording.cordoned) by somebody else"
+                            + (maintenance.map { ": \($0.description(on: node.name))" } ?? ""),
+                        fix: maintenance.map { "ask who did, or wait until \($0.worker) is done with \(node.name)" }
+                            ?? "ask who did, then run `evenkeel uncordon \(node.name) --owner nobody`, or leave it out"
+                    )
+                )
+            } else if let maintenance {
+                result.add(
+                    Finding(
+                        rule: .foreignWork,
+                        severity: .warning,
+                        node: node.name,
+                        message: maintenance.description(on: node.name),
+                        fix:
+                            "nothing, if \(node.name) may be gone before its turn; else leave it out with --skip \(node.name)"
+                    )
+                )
+            }
+        }
+        return result
+    }
+
+    private static func fix(for maintenance: ForeignWork, on node: String) -> Message {
+        if maintenance.hasFailed {
+            return "\(maintenance.worker) has failed there and needs help: see its logs, then plan again"
+        }
+        return switch maintenance.stage {
+        case .deleting: "plan again once \(node) is gone, or leave it out with --skip \(node)"
+        case .holding: "plan again after that, or remove the annotation if the node is no longer needed"
+        case .cordoned: fix(forCordonOf: maintenance.worker, on: node)
+        case .working, .maybeDeleting: "wait until \(maintenance.worker) is done with \(node), then plan again"
+        }
+    }
+
+    /// Offers both choices for another run's cordon, because the cluster does not show whether that run was aborted.
+    private static func fix(forCordonOf owner: String, on node: String) -> Message {
+        let command: Message = "give the node back with `evenkeel uncordon \(node) --owner \(ShellWord.quoted(owner))`"
+        return Node.isRun(owner)
+            ? "\(command) if that run was aborted, else resume it" : "ask \(owner), or \(command)"
+    }
+}

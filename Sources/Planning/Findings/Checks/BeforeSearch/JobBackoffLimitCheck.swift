@@ -1,0 +1,49 @@
+import ClusterModel
+
+/// Blocks a node with a pod of a Job that allows no further failure. An eviction counts as a failure.
+struct JobBackoffLimitCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard !context.waivers.policy.jobs.letsJobsEnd,
+            cluster.workloads.values.contains(where: { $0.jobFailures != nil })
+        else { return result }
+        let podsOnLastAttempt = context.batchPodsByGroup().compactMapValues { pods in
+            pods.first { context.jobFailures(of: $0)?.failures.spare == 0 }
+        }
+        for node in nodes {
+            for pod in context.indexed.evictablePods[node] where context.indexed.pod(pod).isBatch {
+                let id = context.indexed.pod(pod).id
+                let group = cluster.workGroup(of: context.indexed.pod(pod))
+                let message: Message
+                var fix: Message = "use --jobs wait:DURATION"
+                if let (job, failures) = context.jobFailures(of: pod), failures.spare == 0 {
+                    let others: Message = group.map { $0 == job ? "" : ", and with it all of \($0)" } ?? ""
+                    message =
+                        "\(id): its Job allows no further failure (backoffLimit \(failures.limit)), and an eviction "
+                        + "is one: the Job would end for good\(others)"
+                    fix = context.backoffLimitFix(for: job, failures, evictions: 1)
+                } else if let group, let other = podsOnLastAttempt[group] {
+                    message =
+                        "\(id) works for \(group) together with \(context.indexed.pod(other).id), whose Job allows no further "
+                        + "failure: without one of them, all of it may end for good"
+                } else {
+                    continue
+                }
+                result.add(
+                    PreflightObstacle(
+                        node: node,
+                        rule: .evictionForbidden,
+                        pod: id,
+                        subjects: context.jobWaiverSubjects(of: pod),
+                        message: message,
+                        fix: fix
+                    )
+                )
+            }
+        }
+        return result
+    }
+}

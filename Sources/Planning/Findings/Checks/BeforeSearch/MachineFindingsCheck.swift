@@ -1,0 +1,48 @@
+package import ClusterModel
+
+/// Adds the findings of the playbook's checks on the machines, and blocks the nodes on which the playbook would fail.
+struct MachineFindingsCheck: PreflightCheck {
+    let context: PreflightContext
+    let machineFindings: [Finding]
+    let earlier: PreflightReport
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        let byNode = Dictionary(grouping: machineFindings, by: \.node)
+        var failedServers: [Int] = []
+        for node in earlier.nodes {
+            for finding in byNode[nodeName(node), default: []] {
+                guard finding.severity == .obstacle else {
+                    result.add(finding)
+                    continue
+                }
+                let subjects = [finding.subject, finding.node].compactMap(\.self)
+                result.add(
+                    PreflightObstacle(
+                        node: node,
+                        rule: finding.rule,
+                        subjects: subjects,
+                        message: finding.problem,
+                        fix: finding.advice
+                    )
+                )
+                let isWaived = context.waiver(for: finding.rule, subjects: subjects) != nil
+                if context.indexed.servesAPI(node), !isWaived, failedServers.last != node { failedServers.append(node) }
+            }
+        }
+        // Upgrading only the other servers would leave the control plane with two versions.
+        if context.request.installedVersion != nil {
+            let others = earlier.drainableNodes.filter { context.indexed.servesAPI($0) && !failedServers.contains($0) }
+            result.holdBack(others, for: failedServers, in: context)
+        }
+        return result
+    }
+}
+
+extension Policy {
+    /// True if a waiver accepts this finding about a machine. A run uses this when it checks the machines again.
+    package func waives(machineFinding finding: Finding, at moment: Instant) -> Bool {
+        let subjects = [finding.subject, finding.node].compactMap(\.self)
+        return Waivers(policy: self, moment: moment).answer(to: finding.rule, subjects) != nil
+    }
+}

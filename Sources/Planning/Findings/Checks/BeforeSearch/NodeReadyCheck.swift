@@ -1,0 +1,48 @@
+import ClusterModel
+
+/// Blocks a NotReady node that should return to service. Warns about the pods of a NotReady node that is being removed.
+struct NodeReadyCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        for index in nodes where !context.indexed.node(index).ready {
+            let node = context.indexed.node(index)
+            if context.request.returnsNodes {
+                result.add(
+                    PreflightObstacle(
+                        node: index,
+                        rule: .nodeNotReady,
+                        message: "\(node.name) is not Ready, so what a drain does there cannot be seen",
+                        fix: "repair \(node.name), or skip it\(poweredOffHint(for: node))"
+                    )
+                )
+            } else if hasPodsToStop(index) {
+                result.add(
+                    Finding(
+                        rule: .nodeNotReady,
+                        severity: .warning,
+                        node: node.name,
+                        message: "\(node.name) is not Ready: if its machine is off, its pods never end by themselves",
+                        fix: "in that case carry this plan out by `evenkeel run PLAN --powered-off \(node.name)`"
+                    )
+                )
+            }
+        }
+        return result
+    }
+
+    /// Terminating pods on a powered-off node keep their volumes, so their replacement pods cannot start.
+    private func poweredOffHint(for node: Node) -> Message {
+        guard wording == Terms(), cluster.pods(on: node.name).contains(where: \.terminating) else { return "" }
+        return
+            "; if its machine is off, `evenkeel drain \(node.name) --powered-off \(node.name)` lets its pods start elsewhere"
+    }
+
+    /// Terminating pods count too. Kubernetes deletes the pods of an unreachable node, but no kubelet stops them.
+    private func hasPodsToStop(_ index: Int) -> Bool {
+        !context.indexed.evictablePods[index].isEmpty
+            || cluster.pods(on: nodeName(index)).contains(where: \.terminating)
+    }
+}

@@ -1,0 +1,64 @@
+import ClusterModel
+
+/// Ignores the selected nodes that run Windows or already have the target version, and reports an empty selection.
+struct NodeSelectionCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        var supportedCount = 0
+        for node in nodes {
+            let version = cluster.nodes[node].kubeletVersion
+            if context.request.cannotService(cluster.nodes[node]) {
+                result.add(
+                    Finding(
+                        rule: .windowsNode,
+                        severity: .warning,
+                        node: nodeName(node),
+                        message: "\(nodeName(node)) runs Windows and is left out: Evenkeel maintains only Linux nodes",
+                        fix: "maintain it by other means; --skip \(nodeName(node)) ends this warning"
+                    )
+                )
+                result.ignoredNodes.insert(node)
+                continue
+            }
+            supportedCount += 1
+            if let target = context.request.targetVersion, let version, cluster.reaches(target, on: cluster.nodes[node])
+            {
+                result.add(
+                    Finding(
+                        rule: .alreadyThere,
+                        severity: .note,
+                        node: nodeName(node),
+                        message: "\(nodeName(node)) runs \(version) already",
+                        fix: "nothing to do"
+                    )
+                )
+                result.ignoredNodes.insert(node)
+            }
+        }
+        if supportedCount == 0, !nodes.isEmpty {
+            result.add(
+                Finding(
+                    rule: .nothingToDo,
+                    severity: .warning,
+                    message: "every chosen node runs Windows",
+                    fix: "choose Linux nodes"
+                )
+            )
+        } else if result.ignoredNodes.count == nodes.count {
+            let isUpToDate = supportedCount > 0
+            result.add(
+                Finding(
+                    rule: .nothingToDo,
+                    severity: isUpToDate ? .note : .warning,
+                    message: isUpToDate
+                        ? "every chosen node is where it should be" : "no node of the cluster is chosen",
+                    fix: isUpToDate ? "nothing to do" : "check the selector and the names of the nodes"
+                )
+            )
+        }
+        return result
+    }
+}

@@ -1,0 +1,47 @@
+import ClusterModel
+
+/// Blocks the replacement of a node if the replacement node is missing or cannot take its pods.
+struct ReplacementNodeCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard case .replace(_, let replacement?) = context.request.purpose else { return result }
+        guard let index = context.indexed.nodeIndex[replacement] else {
+            // `UnknownNodeNameCheck` reports the reason.
+            result.blockedNodes = nodes
+            return result
+        }
+        if !context.indexed.isOpen[index] {
+            let state: Message = cluster.nodes[index].ready ? "is \(wording.cordoned)" : "is not Ready"
+            for node in nodes {
+                result.add(
+                    PreflightObstacle(
+                        node: node,
+                        rule: .nodeNotReady,
+                        subjects: [],
+                        message: "\(replacement) \(state), and is to take the place of \(nodeName(node))",
+                        fix: "wait until \(replacement) is Ready and schedulable"
+                    )
+                )
+            }
+        } else if let evicted = cluster.podsDrivenOff(from: replacement).first {
+            // The replacement node gets the taints of the old node. A `NoExecute` taint evicts pods regardless of PDBs.
+            for node in nodes {
+                result.add(
+                    PreflightObstacle(
+                        node: node,
+                        rule: .nodeNotReady,
+                        pod: evicted.id,
+                        subjects: [],
+                        message:
+                            "\(replacement) is to take over the taints of \(nodeName(node)), which would end its own \(evicted.id)",
+                        fix: "empty it first: `evenkeel drain \(replacement)`, then `evenkeel uncordon \(replacement)`"
+                    )
+                )
+            }
+        }
+        return result
+    }
+}

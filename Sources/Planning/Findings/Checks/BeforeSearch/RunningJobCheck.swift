@@ -1,0 +1,35 @@
+import ClusterModel
+
+/// With `--jobs never`, blocks each node that runs a batch pod.
+struct RunningJobCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard context.waivers.policy.jobs == .never else { return result }
+        for node in nodes {
+            for pod in context.indexed.evictablePods[node] where cluster.pods[pod].isBatch {
+                let id = cluster.pods[pod].id
+                let isOfJob = context.indexed.marks[pod].contains(.job)
+                let isBare = context.indexed.marks[pod].contains(.bare)
+                let description: Message =
+                    isOfJob
+                    ? "is a \(wording.pod) of a Job" : "runs until its work is done, as the \(wording.pod)s of Jobs do"
+                result.add(
+                    PreflightObstacle(
+                        node: node,
+                        rule: .jobRunning,
+                        pod: id,
+                        message:
+                            "\(id) on \(nodeName(node)) \(description), and those are never to be \(wording.evicted)",
+                        fix: isBare
+                            ? "plan again once it has ended, or delete it"
+                            : "plan again once it has ended, or use --jobs wait:DURATION"
+                    )
+                )
+            }
+        }
+        return result
+    }
+}

@@ -1,0 +1,132 @@
+import ClusterModel
+
+/// Reports pods that may take longer to terminate than the drain timeout allows.
+struct SlowShutdownCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    /// The default of `terminationGracePeriodSeconds`.
+    private static let defaultGracePeriod = 30
+    /// A grace period of this many seconds or more only means "never kill this pod". The RabbitMQ operator sets one.
+    private static let unlimitedGracePeriod = 86_400
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        let isSlow = cluster.mapByTraits { pod in
+            Double(pod.gracePeriod) > context.estimates.drainLimit && pod.role != .stays
+        }
+        let isSequential = cluster.mapByTraits { pod in
+            pod.gracePeriod > Self.defaultGracePeriod && pod.owner?.reusesNames == true
+        }
+        let restarting = cluster.restartingMachines
+        for node in nodes {
+            for pod in context.indexed.evictablePods[node] where isSlow[pod] {
+                // The drain does not wait for the shutdown of a virtual machine that is live-migrated.
+                if cluster.pods[pod].isVirtualMachine, !restarting.contains(cluster.pods[pod].id) { continue }
+                report(slowPod: cluster.pods[pod], on: node, into: &result)
+            }
+            let sequential = context.indexed.evictablePods[node].filter { isSequential[$0] && !isSlow[$0] }
+            result.obstacles += obstacles(forSequentialPods: sequential, on: node)
+        }
+        let nodesByName = Dictionary(uniqueKeysWithValues: nodes.map { (nodeName($0), $0) })
+        for pod in cluster.pods.indices where cluster.pods[pod].terminating {
+            guard let node = cluster.pods[pod].node.flatMap({ nodesByName[$0] }) else { continue }
+            if let delay = cluster.delay(of: cluster.pods[pod], at: context.waivers.moment) {
+                if let obstacle = obstacle(forStuckPod: cluster.pods[pod], delay, on: node) { result.add(obstacle) }
+            } else if isSlow[pod] {
+                report(slowPod: cluster.pods[pod], on: node, into: &result)
+            }
+        }
+        return result
+    }
+
+    private func report(slowPod pod: Pod, on node: Int, into result: inout PreflightCheckResult) {
+        let time = AmountText.duration(Double(pod.gracePeriod))
+        let mayEndSooner = pod.gracePeriod >= Self.unlimitedGracePeriod || isReplacedMeanwhile(pod)
+        if mayEndSooner, context.waivers.answer(to: .slowShutdown, pod.waiverSubjects) == nil {
+            result.add(warning(forSlowPod: pod.id, time, on: node))
+            return
+        }
+        result.add(
+            PreflightObstacle(
+                node: node,
+                rule: .slowShutdown,
+                pod: pod.id,
+                message:
+                    "\(pod.id) \(pod.terminating ? "is ending, and may take" : "may take") \(time) to end, "
+                    + "and a drain is given \(AmountText.duration(context.estimates.drainLimit))",
+                fix:
+                    "set timeouts.drain to more than \(time), or waive it if the \(wording.pod) ends sooner in practice"
+            )
+        )
+    }
+
+    /// True if the replacement pod starts while this pod terminates.
+    ///
+    /// The grace period is then only a limit for the last connections, as with the OpenShift router.
+    private func isReplacedMeanwhile(_ pod: Pod) -> Bool {
+        pod.owner?.replacesAtOnce == true && cluster.volumes(of: pod).allSatisfy { !$0.attachesToOneNode }
+    }
+
+    private func warning(forSlowPod pod: PodID, _ time: String, on node: Int) -> Finding {
+        Finding(
+            rule: .slowShutdown,
+            severity: .warning,
+            node: nodeName(node),
+            pod: pod,
+            message:
+                "\(pod) may take up to \(time) to end: the drain of \(nodeName(node)) fails if it takes longer than "
+                + "\(AmountText.duration(context.estimates.drainLimit))",
+            fix: "nothing, if it ends sooner in practice; otherwise set timeouts.drain to more than \(time)"
+        )
+    }
+
+    /// Adds up the grace periods of pods that keep their name, such as the pods of a StatefulSet.
+    ///
+    /// Such a pod is recreated only after it has terminated. Until then, its budget blocks the next eviction.
+    private func obstacles(forSequentialPods pods: [Int], on node: Int) -> [PreflightObstacle] {
+        var podsByLimit: [Int: [Int]] = [:]
+        for pod in pods { context.ledger.forEachLimit(of: pod) { podsByLimit[$0, default: []].append(pod) } }
+        return podsByLimit.sorted { $0.key < $1.key }.compactMap { limitIndex, pods in
+            let (limit, allowed) = (context.ledger.limits[limitIndex], context.ledger.allowed[limitIndex])
+            guard !context.ledger.nodewise.contains(limitIndex), allowed > 0, pods.count > allowed else { return nil }
+            let gracePeriods = pods.map { cluster.pods[$0].gracePeriod }.sorted(by: >)
+            let seconds = stride(from: 0, to: gracePeriods.count, by: allowed).reduce(0) {
+                $0 + Double(gracePeriods[$1])
+            }
+            guard seconds > context.estimates.drainLimit else { return nil }
+            let (id, time) = (cluster.pods[pods[0]].id, AmountText.duration(seconds))
+            return PreflightObstacle(
+                node: node,
+                rule: .slowShutdown,
+                pod: id,
+                message:
+                    "\(id) and \(pods.count - 1, "other \(wording.pod)") on \(nodeName(node)) may take \(time) to end, as "
+                    + "\(limit.name) lets only \(limit.allowed) go at a time, and a drain is given "
+                    + "\(AmountText.duration(context.estimates.drainLimit))",
+                fix:
+                    "set timeouts.drain to more than \(time), or waive it if the \(wording.pod)s end sooner in practice"
+            )
+        }
+    }
+
+    /// Nil if the node is NotReady, because no pod can terminate there.
+    /// Also nil if this run has cordoned the node, because its drain already waits for the pod.
+    private func obstacle(forStuckPod pod: Pod, _ delay: Duration, on index: Int) -> PreflightObstacle? {
+        let node = context.indexed.node(index)
+        guard node.ready, !node.unschedulable || node.cordonOwner == nil else { return nil }
+        let (id, finalizers) = (pod.id, pod.finalizers.joined(separator: ", "))
+        return PreflightObstacle(
+            node: index,
+            rule: .slowShutdown,
+            pod: id,
+            message:
+                "\(id) should have ended \(AmountText.duration(delay.seconds)) ago, and is still on \(node.name): a drain "
+                + "would wait for it in vain",
+            fix: pod.finalizers.isEmpty
+                ? "look at its containers and volumes on \(node.name), and once they have ended: "
+                    + "kubectl -n \(id.namespace) delete pod \(id.name) --force"
+                : "repair whoever is to remove its finalizer \(finalizers), or remove it yourself"
+        )
+    }
+}

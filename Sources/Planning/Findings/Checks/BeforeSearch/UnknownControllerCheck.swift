@@ -1,0 +1,69 @@
+import ClusterModel
+
+/// Warns about pods with an unknown kind of controller, which may not recreate them after an eviction.
+struct UnknownControllerCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        // Few plans need the groups, and finding them reads every pod.
+        lazy var batchGroups = context.batchPodsByGroup()
+        for node in nodes {
+            for (kind, pods) in podsByControllerKind(on: node).sorted(by: { $0.key < $1.key }) {
+                guard let first = pods.first else { continue }
+                let pod = context.indexed.pod(first).id
+                let subject: Message =
+                    pods.count == 1
+                    ? "\(pod) on \(nodeName(node)) belongs"
+                    : "\(pods.count, "pod") on \(nodeName(node)), such as \(pod), belong"
+                result.add(
+                    Finding(
+                        rule: .unknownController,
+                        severity: .warning,
+                        node: nodeName(node),
+                        pod: pod,
+                        pods: pods.count,
+                        message:
+                            "\(subject) to a \(kind), and Evenkeel does not know whether that recreates evicted pods",
+                        fix: context.indexed.pod(first).isBatch
+                            ? batchFix + groupWarning(for: first, batchGroups)
+                            : "make sure that the controller of \(kind) replaces evicted pods"
+                    )
+                )
+            }
+        }
+        return result
+    }
+
+    private func podsByControllerKind(on node: Int) -> [String: [Int]] {
+        var unknown: [String: [Int]] = [:]
+        for pod in context.indexed.evictablePods[node] where context.indexed.marks[pod].contains(.unknownController) {
+            guard let owner = context.indexed.pod(pod).owner else { continue }
+            // With `--jobs never`, a batch pod is not evicted at all.
+            if context.waivers.policy.jobs == .never, context.indexed.pod(pod).isBatch { continue }
+            var hasManagingOperator = false
+            context.ledger.forEachLimit(of: pod) {
+                if context.ledger.nodewise.contains($0) { hasManagingOperator = true }
+            }
+            if !hasManagingOperator { unknown[owner.kind, default: []].append(pod) }
+        }
+        return unknown
+    }
+
+    /// A workflow or a build is often lost when its pod is evicted.
+    private var batchFix: Message {
+        guard case .wait = context.waivers.policy.jobs else {
+            return "wait until it has ended, or let the drain wait for it: --jobs wait:30m"
+        }
+        return "nothing to do if it ends before the drain has waited as long as --jobs says"
+    }
+
+    /// Batch pods that work together on several nodes usually need each other, as in distributed training.
+    private func groupWarning(for pod: Int, _ batchGroups: [WorkloadID: [Int]]) -> Message {
+        guard let group = cluster.workGroup(of: context.indexed.pod(pod)), let pods = batchGroups[group],
+            Set(pods.compactMap { context.indexed.home[$0] }).count > 1
+        else { return "" }
+        return ". Its \(pods.count) pods may all stop when one of them does: save a checkpoint first"
+    }
+}

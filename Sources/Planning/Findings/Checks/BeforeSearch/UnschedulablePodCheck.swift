@@ -1,0 +1,43 @@
+import ClusterModel
+
+/// Finds pods that fit on no other node, even an empty one. Such a pod waits for its own node, or blocks that node.
+struct UnschedulablePodCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        // This caches the first node that can hold a pod, by equivalence class.
+        var hosts: [Int32: Int?] = [:]
+        for node in nodes {
+            for pod in context.indexed.evictablePods[node]
+            where context.indexed.fate[pod] != .ends && !context.indexed.marks[pod].contains(.bare) {
+                if !context.indexed.equivalenceClass.isEmpty {
+                    let known = hosts[context.indexed.equivalenceClass[pod]]
+                    let host =
+                        known ?? context.indexed.places.nodes(for: pod).first { context.indexed.canEverHold($0, pod) }
+                    if known == nil { hosts[context.indexed.equivalenceClass[pod]] = host }
+                    if let host, host != node { continue }
+                }
+                guard var reason = context.permanentReason(for: pod, on: node) else { continue }
+                if context.indexed.soleNodeWebhookPods.contains(context.indexed.pod(pod).id) {
+                    let why: Message = ": it alone answers a webhook without which no node can be uncordoned"
+                    let fix: Message = "give the webhook a second replica on another node, if it can run twice"
+                    reason.add((why, fix), waitingFor: nodeName(node))
+                }
+                if let noReturn = context.reasonNotToReturn(pod, to: node) {
+                    reason.add(noReturn, waitingFor: nodeName(node))
+                }
+                let mayFitLater =
+                    reason.rule == .noRoom && context.indexed.pod(pod).priority >= 0 && context.indexed.isOnlyPod(pod)
+                    && context.indexed.mayFindRoom(pod, besides: node)
+                if context.indexed.fate[pod] == .moves, context.mayWaitForNode(pod, for: node), !mayFitLater {
+                    result.podsWaitingForNode.insert(pod)
+                } else {
+                    result.add(context.obstacle(forUnschedulable: pod, on: node, reason))
+                }
+            }
+        }
+        return result
+    }
+}

@@ -1,0 +1,250 @@
+import ClusterModel
+
+/// Enforces the version skew policy of Kubernetes: <https://kubernetes.io/releases/version-skew-policy/>.
+///
+/// If the pod of an API server shows no version, the check assumes the version of the kubelet on the same node.
+struct VersionSkewCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard let target = context.request.targetVersion else { return result }
+        let servers = nodes.filter(context.indexed.servesAPI)
+        checkVirtualNodes(target, into: &result)
+        for node in nodes { checkCurrentVersion(of: node, target, into: &result) }
+        checkEmulatedVersion(target, into: &result)
+        if !servers.isEmpty {
+            checkServerSkew(servers, target, into: &result)
+            checkOldKubelets(servers, target, into: &result)
+        }
+        checkWorkers(servers, target, into: &result)
+        return result
+    }
+
+    /// Blocks a node whose version is unknown, belongs to another distribution, or is newer than the target.
+    private func checkCurrentVersion(of node: Int, _ target: Version, into result: inout PreflightCheckResult) {
+        guard let version = cluster.nodes[node].kubeletVersion else {
+            result.add(
+                PreflightObstacle(
+                    node: node,
+                    rule: .versionSkew,
+                    message: "\(nodeName(node)) does not say which version its kubelet has",
+                    fix: "check the kubelet of \(nodeName(node))"
+                )
+            )
+            return
+        }
+        if let other = target.distribution, version.cannotBecome(target) {
+            let alternative: Message = version.distribution.map { ", or name a release of \($0.name)" } ?? ""
+            result.add(
+                PreflightObstacle(
+                    node: node,
+                    rule: .versionSkew,
+                    message: "\(nodeName(node)) runs \(version), and \(target) is a release of \(other.name)",
+                    fix: "leave \(target.suffix) out of the version\(alternative)"
+                )
+            )
+            return
+        }
+        let server = cluster.serverBehaviours[nodeName(node)] ?? cluster.serverVersion
+        if context.indexed.servesAPI(node), let server, server.isOfLaterMinor(than: target) {
+            result.add(
+                PreflightObstacle(
+                    node: node,
+                    rule: .versionSkew,
+                    message:
+                        "the API server of \(nodeName(node)) runs \(server), which is newer than \(target): API servers are not "
+                        + "downgraded",
+                    fix: "choose \(server.major).\(server.minor) or newer"
+                )
+            )
+        }
+        if target < version, !version.satisfies(target) {
+            result.add(
+                PreflightObstacle(
+                    node: node,
+                    rule: .versionSkew,
+                    message:
+                        "\(nodeName(node)) runs \(version), which is newer than \(target): kubelets are not downgraded",
+                    fix: "choose \(version) or newer, or skip \(nodeName(node))"
+                )
+            )
+        }
+    }
+
+    /// A cloud provider upgrades a virtual node only when its pod is recreated.
+    /// Until then, the node counts for the skew.
+    private func checkVirtualNodes(_ target: Version, into result: inout PreflightCheckResult) {
+        for node in cluster.nodes where node.isVirtual {
+            guard let version = node.kubeletVersion, target.isOfLaterMinor(than: version) else { continue }
+            result.add(
+                Finding(
+                    rule: .versionSkew,
+                    severity: .warning,
+                    node: node.name,
+                    message: "\(node.name) keeps \(version): it is no machine, and is renewed only with its pod",
+                    fix: "restart the workload of its pod after the upgrade: `kubectl rollout restart`"
+                )
+            )
+        }
+    }
+
+    /// For the kubelets, an API server with `--emulated-version` has that older version.
+    private func checkEmulatedVersion(_ target: Version, into result: inout PreflightCheckResult) {
+        // When a trial upgrade is confirmed, the step on the first control-plane node removes the flag.
+        if context.request.step?.kind == .confirm { return }
+        guard let emulated = cluster.emulatedVersion, target.isOfLaterMinor(than: emulated) else { return }
+        for node in nodes {
+            result.add(
+                PreflightObstacle(
+                    node: node,
+                    rule: .versionSkew,
+                    message: "\(nodeName(node)) cannot go to \(target): the API server behaves as \(emulated) "
+                        + "(--emulated-version), and no kubelet may be newer than that",
+                    fix: "finish the API server's own upgrade first: take --emulated-version out of its flags"
+                )
+            )
+        }
+    }
+
+    /// API servers may differ by one minor version at most, so the control plane cannot skip a minor version.
+    private func checkServerSkew(_ servers: [Int], _ target: Version, into result: inout PreflightCheckResult) {
+        for member in cluster.nodes.indices where context.indexed.servesAPI(member) {
+            guard let version = cluster.apiVersion(on: cluster.nodes[member]) else {
+                for node in servers where node != member {
+                    result.add(
+                        PreflightObstacle(
+                            node: node,
+                            rule: .versionSkew,
+                            message: "control-plane node \(nodeName(member)) does not say which version it has",
+                            fix: "check the kubelet of \(nodeName(member))"
+                        )
+                    )
+                }
+                continue
+            }
+            let ahead = target.minorsAhead(of: version)
+            if let ahead, ahead <= 1 { continue }
+            let distance: Message = ahead.map { "\($0) minors ahead" } ?? "another major"
+            for node in servers {
+                result.add(
+                    PreflightObstacle(
+                        node: node,
+                        rule: .versionSkew,
+                        message:
+                            "control-plane node \(nodeName(member)) runs \(version), and \(target) is \(distance): "
+                            + "the control plane goes one minor at a time",
+                        fix: "upgrade to \(version.major).\(version.minor + 1) first"
+                    )
+                )
+            }
+        }
+    }
+
+    /// Finds kubelets, selected or not, that would be too old for the upgraded API servers. A patch upgrade has none.
+    private func checkOldKubelets(_ servers: [Int], _ target: Version, into result: inout PreflightCheckResult) {
+        let upgradedServers = servers.filter { node in
+            cluster.apiVersion(on: cluster.nodes[node]).map(target.isOfLaterMinor) ?? true
+        }
+        if upgradedServers.isEmpty { return }
+        let newest = (serverVersions(except: []) + [target]).max() ?? target
+        var firstTooOld: (node: Int, version: Version?)?
+        for node in cluster.nodes.indices where !context.indexed.servesAPI(node) && !cluster.nodes[node].isVirtual {
+            let version = cluster.nodes[node].kubeletVersion
+            if let version, let behind = newest.minorsAhead(of: version), behind <= allowedLag(newest) {
+                continue
+            }
+            if !cluster.nodes[node].ready {
+                result.add(warning(forOldNotReadyNode: node, newest))
+                continue
+            }
+            if firstTooOld == nil { firstTooOld = (node, version) }
+            if let version, nodes.contains(node) { result.add(obstacle(forOldNode: node, version, newest)) }
+        }
+        guard let firstTooOld else { return }
+        let worker = nodeName(firstTooOld.node)
+        let lag: Message =
+            firstTooOld.version.map { "\(worker) at \($0) is too far behind \(newest)" }
+            ?? "\(worker) states no version"
+        for node in upgradedServers {
+            result.add(
+                PreflightObstacle(
+                    node: node,
+                    rule: .versionSkew,
+                    message: "\(nodeName(node)) cannot be raised to \(target) yet: \(lag)",
+                    fix: "upgrade the workers to \(oldestAllowed(newest)) or newer first"
+                )
+            )
+        }
+    }
+
+    /// An old NotReady node blocks nothing, because its kubelet may never run again.
+    private func warning(forOldNotReadyNode node: Int, _ newest: Version) -> Finding {
+        let version: Message = cluster.nodes[node].kubeletVersion.map { "its kubelet \($0)" } ?? "its kubelet"
+        return Finding(
+            rule: .versionSkew,
+            severity: .warning,
+            node: nodeName(node),
+            message: "\(nodeName(node)) is not Ready, and \(version) will be too old for an API server at \(newest)",
+            fix:
+                "if the machine is gone, run `kubectl delete node \(nodeName(node))`; else upgrade it before it comes back"
+        )
+    }
+
+    private func obstacle(forOldNode node: Int, _ version: Version, _ newest: Version) -> PreflightObstacle {
+        let behind: Message = newest.minorsAhead(of: version).map { "\($0) minors" } ?? "a major"
+        return PreflightObstacle(
+            node: node,
+            rule: .versionSkew,
+            message: "\(nodeName(node)) runs \(version), \(behind) behind an API server at \(newest); "
+                + "the most that is allowed is \(allowedLag(newest))",
+            fix: "upgrade \(nodeName(node)) to \(oldestAllowed(newest)) or newer before the control plane"
+        )
+    }
+
+    /// A kubelet must not be newer than the oldest API server. The workers are upgraded after the selected servers.
+    private func checkWorkers(_ servers: [Int], _ target: Version, into result: inout PreflightCheckResult) {
+        let oldest = (serverVersions(except: Set(servers)) + (servers.isEmpty ? [] : [target])).min()
+        // If no version of an API server is known, the newest kubelet gives a lower bound for it.
+        let known = oldest ?? cluster.nodes.compactMap(\.kubeletVersion).max()
+        if let known, !target.isOfLaterMinor(than: known) { return }
+        let why: Message = oldest.map { "an API server runs \($0)" } ?? "the version of the API server is not known"
+        for node in nodes where !context.indexed.servesAPI(node) {
+            result.add(
+                PreflightObstacle(
+                    node: node,
+                    rule: .versionSkew,
+                    message: "\(nodeName(node)) cannot go to \(target): \(why), and no kubelet may be newer than that",
+                    fix: serverUpgradeFix(target, isKnown: oldest != nil)
+                )
+            )
+        }
+    }
+
+    private func serverUpgradeFix(_ target: Version, isKnown: Bool) -> Message {
+        let toMinor: Message = "to \(target.major).\(target.minor) first"
+        if !isKnown {
+            return "name the API server's version with --server-version, or add what `kubectl version -o json` writes "
+                + "to --snapshot"
+        }
+        if context.indexed.controlPlane.servers.isEmpty { return "upgrade the managed control plane \(toMinor)" }
+        return "upgrade the control plane \(toMinor), or choose its nodes too"
+    }
+
+    /// Returns the versions of the API servers that are not upgraded.
+    ///
+    /// The version that the cluster reports counts only if no API server is upgraded.
+    private func serverVersions(except upgraded: Set<Int>) -> [Version] {
+        let members = cluster.nodes.indices.filter { context.indexed.servesAPI($0) && !upgraded.contains($0) }
+        let reported = upgraded.isEmpty ? cluster.serverVersion : nil
+        return members.compactMap { cluster.apiVersion(on: cluster.nodes[$0]) } + (reported.map { [$0] } ?? [])
+    }
+
+    private func allowedLag(_ server: Version) -> Int { context.upgradeRules.allowedLag(ofServer: server.minor) }
+
+    /// Returns the oldest minor version that a kubelet may have with this API server.
+    private func oldestAllowed(_ server: Version) -> Message {
+        "\(server.major).\(max(0, server.minor - allowedLag(server)))"
+    }
+}

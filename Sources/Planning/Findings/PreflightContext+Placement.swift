@@ -1,0 +1,176 @@
+import ClusterModel
+
+extension PreflightContext {
+    /// True if the pod can stay Pending until its node is back.
+    func mayWaitForNode(_ pod: Int, for node: Int) -> Bool {
+        indexed.mayWaitForNode(pod, for: node, isUncordoned: assumesUncordon(node))
+    }
+
+    /// True if the node has an external cordon without a waiver.
+    ///
+    /// The user must remove such a cordon anyway, so the checks do not report problems that only the cordon causes.
+    private func assumesUncordon(_ node: Int) -> Bool {
+        indexed.node(node).staysCordoned && waivers.answer(to: .foreignCordon, [nodeName(node)]) == nil
+    }
+
+    /// Explains why the pod fits on no other node, even if these nodes are empty. Nil if the pod could fit on one.
+    func permanentReason(for pod: Int, on node: Int) -> UnschedulableReason? {
+        let others = indexed.places.nodes(for: pod).lazy.filter { $0 != node }
+        if others.isEmpty {
+            let spec = indexed.pod(pod)
+            if let (why, fix) = VolumeTrouble(indexed, spec, on: node).explanation {
+                return UnschedulableReason(rule: .volume, why: "can run on no other node: \(why)", fix: fix)
+            }
+            if let (why, fix) = deletionOfAllNodes(except: node) {
+                return UnschedulableReason(rule: .pinnedPod, why: "can run on no other node: \(why)", fix: fix)
+            }
+            return NodeMismatches(
+                cluster,
+                spec,
+                indexed.places.requirements(of: pod),
+                on: node,
+                returns: indexed.letsPodsWait
+            )
+            .reason
+        }
+        return others.contains { indexed.canEverHold($0, pod) } ? nil : tooLargeReason(pod, Array(others))
+    }
+
+    private func tooLargeReason(_ pod: Int, _ others: [Int]) -> UnschedulableReason {
+        let shortfall = Shortfall.least(for: pod, on: others, indexed) {
+            indexed.capacity[$0, $1] - indexed.fixed[$0, $1]
+        }
+        if let driver = shortfall.flatMap({ indexed.missingDriver($0.resource, on: others) }) {
+            return UnschedulableReason(
+                rule: .volume,
+                why: "can run on no other node: \(driver), which attaches its volume, has registered on none of them",
+                fix: "let the driver run on another node as well"
+            )
+        }
+        return UnschedulableReason(
+            rule: .noRoom,
+            why: "fits on no other node, not even an empty one" + (shortfall.map { ": \($0.text(indexed))" } ?? ""),
+            fix: "add a node of that size, or lower \(wording.requests)"
+        )
+    }
+
+    /// Explains the case in which all other schedulable nodes are being deleted. Nil in any other case.
+    private func deletionOfAllNodes(except drainedNode: Int) -> (why: Message, fix: Message)? {
+        let schedulable = indexed.isOpen.indices.filter { $0 != drainedNode && indexed.isOpen[$0] }
+        let affected = schedulable.compactMap { node in
+            externalMaintenance[nodeName(node)].map { (name: nodeName(node), maintenance: $0) }
+        }
+        guard let first = affected.first, affected.count == schedulable.count,
+            affected.allSatisfy({ $0.maintenance.stage == .deleting })
+        else {
+            return nil
+        }
+        let others: Message = affected.count == 1 ? "" : ", and \(affected.count - 1, "other node") will be gone too"
+        return (
+            "\(first.maintenance.description(on: first.name))\(others)",
+            "add a node, or plan again once others have joined"
+        )
+    }
+
+    /// Explains why the pod could not return to its own node, even if that node were empty.
+    ///
+    /// In the message, `why` directly follows the name of the node.
+    func reasonNotToReturn(_ pod: Int, to node: Int) -> (why: Message, fix: Message?)? {
+        if !indexed.letsPodsWait { return nil }
+        let fits = indexed.canEverHold(node, pod)
+        var reason = mismatch(of: pod, with: node)
+        if reason == nil, let (why, fix) = misschedulingReason(pod) { reason = (": \(why)", fix) }
+        if let (why, fix) = reason {
+            // The fix is useless if the pod could not wait for another reason.
+            return (why: why, fix: fits && budgetsAllowWaiting(of: pod, on: node) ? fix : nil)
+        }
+        if fits { return nil }
+        return (why: ": its next pod asks for more than that node has", fix: nil)
+    }
+
+    /// Explains why the pod's own node no longer admits it. In the message, the text follows the name of the node.
+    private func mismatch(of pod: Int, with node: Int) -> (Message, Message?)? {
+        let home = indexed.node(node)
+        if home.staysCordoned, !assumesUncordon(node) {
+            return (", which stays \(wording.cordoned)", "bring \(home.name) back to service first")
+        }
+        switch indexed.places.requirements(of: pod).mismatch(with: home, isBack: true) {
+        case .taint(let taint):
+            return (", whose taint \(taint.text) it does not tolerate", "remove the taint from \(home.name)")
+        case .nodeSelector(let key, let value):
+            let isFixedLabel = key == "kubernetes.io/hostname" || NodeTraits.isFact(label: key)
+            let label = "\(key)=\(value)"
+            return (", which has no label \(label)", isFixedLabel ? nil : "give \(home.name) the label \(label)")
+        case .nodeAffinity: return (": it is a node \(wording.excluded)", nil)
+        case .topologyKey(let key):
+            return (", which has no label \(key) of its topology spread", "give \(home.name) the label \(key)")
+        case .features, .images, .volume, nil: return nil
+        }
+    }
+
+    /// Explains why the replacement pod may be scheduled to a node on which its images cannot run.
+    func misschedulingReason(_ pod: Int) -> (Message, Message)? {
+        guard let misschedulingNode = indexed.places.misschedulingNode(for: pod) else { return nil }
+        let (needs, node) = (
+            indexed.places.requirements(of: pod).images.unmet(by: indexed.node(misschedulingNode)),
+            nodeName(misschedulingNode)
+        )
+        let label =
+            needs.system.map { "kubernetes.io/os=\($0)" }
+            ?? needs.windowsBuild.map { "\(Node.windowsBuildLabel)=\($0)" }
+        let fix: Message =
+            label.map { "set the nodeSelector \($0) for its pods, or give \(node) a taint" }
+            ?? "load \(needs.text) on \(node)"
+            // No registry has an image whose name starts with `localhost/`.
+            + (needs.unpulled.contains { $0.hasPrefix("localhost/") }
+                ? "" : ", or let its pods pull it (imagePullPolicy: IfNotPresent)")
+        return ("the scheduler may put its next pod on \(node), where it never starts without \(needs.text)", fix)
+    }
+
+    /// Builds the obstacle for a pod that fits on no other node.
+    ///
+    /// - Parameters:
+    ///   - searchFailed: True if the search has used all waivers and still could not plan the node.
+    ///   - mayReturn: False if affinity or topology spread keeps the pod off its own node too.
+    func obstacle(
+        forUnschedulable pod: Int,
+        on node: Int,
+        _ reason: UnschedulableReason,
+        searchFailed: Bool = false,
+        mayReturn: Bool = true
+    ) -> PreflightObstacle {
+        let id = indexed.pod(pod).id
+        // Suggest a waiver only if it unblocks the node, and the pod can return there. An earlier wave may have moved
+        // the pod, so its present node must admit it too: the waiver is checked against that node.
+        let mayReturn =
+            mayReturn && indexed.canEverHold(node, pod) && !indexed.soleNodeWebhookPods.contains(id)
+            && [node, indexed.home[pod] ?? node].allSatisfy {
+                indexed.places.admits(pod, onReturnOf: indexed.node($0))
+            }
+        let waiverHelps = indexed.fate[pod] == .mayWaitForNode ? !searchFailed : budgetsAllowWaiting(of: pod, on: node)
+        return PreflightObstacle(
+            node: node,
+            rule: reason.rule,
+            pod: id,
+            subjects: mayReturn && waiverHelps ? nil : [],
+            message: "\(id) on \(nodeName(node)) \(reason.why)",
+            fix: reason.fix,
+            unschedulablePod: pod
+        )
+    }
+
+    /// True if the budgets still allow the other evictions on the node while this pod waits for the node.
+    private func budgetsAllowWaiting(of pod: Int, on node: Int) -> Bool {
+        var areEnough = true
+        ledger.forEachLimit(of: pod) { limit in
+            if ledger.nodewise.contains(limit) || ledger.limits[limit].mayMissNode { return }
+            var evictions = 0
+            for other in indexed.evictablePods[node] {
+                ledger.forEachLimit(of: other) { evictions += $0 == limit ? 1 : 0 }
+            }
+            // A budget that allows nothing is reported separately, and its waiver allows one eviction.
+            if evictions > max(1, ledger.allowedOnNode(limit)) { areEnough = false }
+        }
+        return areEnough
+    }
+}

@@ -1,0 +1,86 @@
+import ClusterModel
+
+extension PreflightContext {
+    /// Returns the first matching pod of each workload, in the order in which the nodes are drained.
+    func firstEvictedPods(on nodes: [Int], where matches: (_ pod: Int, _ node: Int) -> Bool) -> [WorkloadID: Int] {
+        var first: [WorkloadID: Int] = [:]
+        for node in nodes {
+            for pod in indexed.evictablePods[node] where matches(pod, node) {
+                guard let id = indexed.pod(pod).workload, first[id] == nil else { continue }
+                first[id] = pod
+            }
+        }
+        return first
+    }
+
+    /// Counts the healthy pods of each workload. This reads every pod of the cluster.
+    func countHealthyPods() -> [WorkloadID: Int] {
+        var counts: [WorkloadID: Int] = [:]
+        for pod in cluster.pods where pod.isHealthy {
+            if let id = pod.workload { counts[id, default: 0] += 1 }
+        }
+        return counts
+    }
+
+    /// Groups the unfinished batch pods by the workload that they work for together.
+    func batchPodsByGroup() -> [WorkloadID: [Int]] {
+        var groups: [WorkloadID: [Int]] = [:]
+        for pod in cluster.places(whereTraits: { $0.role == .ends }) where !cluster.pods[pod].isFinished {
+            if let group = cluster.workGroup(of: cluster.pods[pod]) { groups[group, default: []].append(pod) }
+        }
+        return groups
+    }
+
+    /// Finds the single-pod workloads that are members of a replicated system, such as the instances of a database.
+    ///
+    /// Such a system stays available, because one PDB covers all members and never allows all of them to be evicted.
+    ///
+    /// - Parameter singlePods: The only pod of each workload.
+    func replicatedMembers(among singlePods: [WorkloadID: Int]) -> Set<WorkloadID> {
+        if singlePods.isEmpty { return [] }
+        var groups: [Int: [MemberGroupKey: Int]] = [:]
+        for pod in cluster.pods.indices where indexed.marks[pod].contains(.single) {
+            guard let group = MemberGroupKey(cluster.pods[pod], in: cluster) else { continue }
+            ledger.forEachLimit(of: pod) { if keepsOneMember($0) { groups[$0, default: [:]][group, default: 0] += 1 } }
+        }
+        return Set(
+            singlePods.filter { _, pod in
+                var isMember = false
+                ledger.forEachLimit(of: pod) { limit in
+                    // A PDB for a whole namespace may cover unrelated pods, so all its workloads must be in one group.
+                    let groupSizes = groups[limit, default: [:]]
+                    if groupSizes.count == 1, groupSizes.values.first == ledger.limits[limit].workloads.count {
+                        isMember = true
+                    }
+                }
+                return isMember
+            }.keys
+        )
+    }
+
+    /// True if the limit covers several workloads, and always keeps one of their healthy pods.
+    private func keepsOneMember(_ limit: Int) -> Bool {
+        ledger.limits[limit].workloads.count > 1 && ledger.limits[limit].healthy > ledger.allowed[limit]
+    }
+}
+
+/// The properties that all members of one replicated system share.
+private struct MemberGroupKey: Hashable {
+    private var kind: String
+    private var manager: OwnerReference?
+    /// The first workload of the pod's service group: the single pods behind one Service.
+    private var serviceGroup: WorkloadID?
+    private var names: [String?]
+
+    private static let nameLabels = ["app", "k8s-app", "app.kubernetes.io/name", "app.kubernetes.io/component"]
+
+    /// Nil if the pod has neither a managing operator nor a service group.
+    init?(_ pod: Pod, in cluster: Cluster) {
+        guard let id = pod.workload else { return nil }
+        kind = id.kind
+        manager = cluster.workloads[id]?.owner
+        serviceGroup = cluster.partners[id]?.first
+        names = Self.nameLabels.map { pod.labels[$0] }
+        if manager == nil, serviceGroup == nil { return nil }
+    }
+}

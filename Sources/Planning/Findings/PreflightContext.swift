@@ -1,0 +1,65 @@
+import ClusterModel
+
+/// The inputs that all preflight checks share. This is a class only so that checks do not copy its large values.
+final class PreflightContext {
+    let indexed: IndexedCluster
+    let ledger: BudgetLedger
+    let request: Campaign
+    let waivers: Waivers
+    let estimates: DurationEstimates
+    let playbook: AttachedPlaybook?
+    /// Unfinished maintenance by other controllers or users, by node name.
+    let externalMaintenance: [String: ForeignWork]
+    /// The upgrade rules of the cluster's Kubernetes distribution.
+    let upgradeRules: UpgradeWay
+
+    init(
+        indexed: IndexedCluster,
+        ledger: BudgetLedger,
+        request: Campaign,
+        waivers: Waivers,
+        estimates: DurationEstimates,
+        playbook: AttachedPlaybook?
+    ) {
+        self.indexed = indexed
+        self.ledger = ledger
+        self.request = request
+        self.waivers = waivers
+        self.estimates = estimates
+        self.playbook = playbook
+        externalMaintenance = indexed.cluster.foreignWork.filter { !$0.value.isOver(at: waivers.moment) }
+        upgradeRules = indexed.cluster.upgradeWay
+    }
+
+    var cluster: Cluster { indexed.cluster }
+    var wording: Terms { indexed.cluster.terms }
+
+    func nodeName(_ node: Int) -> String { indexed.node(node).name }
+
+    /// Returns the waiver that turns such an obstacle into a warning, or nil if there is none.
+    func waiver(for rule: Finding.Rule, subjects: [String]) -> Waiver? {
+        acceptsWaivers(for: rule) ? waivers.answer(to: rule, subjects) : nil
+    }
+
+    /// False for rules about unschedulable pods if the nodes do not come back, because no pod can then wait for
+    /// its node.
+    func acceptsWaivers(for rule: Finding.Rule) -> Bool { request.letsPodsWait || !Waivers.placeRules.contains(rule) }
+
+    /// Describes how long a pod is Pending if it waits for this node.
+    func waitDuration(for node: Int) -> Message {
+        if !request.returnsNodes { return "until somebody uncordons it" }
+        return "for \(AmountText.text(estimates.round + maintenanceTime(of: node)))"
+    }
+
+    /// Describes how long a workload is down if it runs only on this node.
+    ///
+    /// - Parameter isEvicted: True if the drain evicts its pods. Otherwise they stop only when the machine goes down.
+    func outageDuration(on node: Int, isEvicted: Bool = true) -> Message {
+        if !request.returnsNodes { return "until \(nodeName(node)) is back" }
+        return isEvicted ? waitDuration(for: node) : "for \(AmountText.text(maintenanceTime(of: node)))"
+    }
+
+    private func maintenanceTime(of node: Int) -> TimeEstimate {
+        estimates.serviceByNode[nodeName(node)] ?? estimates.service
+    }
+}

@@ -1,0 +1,77 @@
+import ClusterModel
+
+/// The merged results of the preflight checks that have run, with waivers applied.
+struct PreflightReport {
+    /// The nodes that need maintenance, including the blocked ones.
+    private(set) var nodes: [Int]
+    private(set) var findings: [Finding] = []
+    /// Nodes with an obstacle that is not waived.
+    private(set) var blockedNodes: Set<Int> = []
+    /// Pods that fit on no other node, and may stay Pending until their own node is back.
+    private(set) var podsWaitingForNode: Set<Int> = []
+    /// Pods for which a finding already explains why they are unschedulable.
+    private(set) var unschedulablePods: Set<Int> = []
+    private(set) var usedWaivers: Set<Waiver> = []
+
+    init(nodes: [Int]) { self.nodes = nodes }
+
+    var drainableNodes: [Int] { nodes.filter { !blockedNodes.contains($0) } }
+
+    mutating func merge(_ result: PreflightCheckResult, in context: PreflightContext) {
+        if !result.podsWithExplainedOutage.isEmpty {
+            findings.removeAll {
+                $0.rule == .singleReplica && $0.pod.map(result.podsWithExplainedOutage.contains) ?? false
+            }
+        }
+        findings += result.findings
+        for obstacle in result.obstacles { add(obstacle, in: context) }
+        for outage in result.waivedOutages { add(outage) }
+        blockedNodes.formUnion(result.blockedNodes)
+        if !result.ignoredNodes.isEmpty { nodes.removeAll(where: result.ignoredNodes.contains) }
+        podsWaitingForNode.formUnion(result.podsWaitingForNode)
+        usedWaivers.formUnion(result.usedWaivers)
+    }
+
+    /// Drops the other nodes and the warnings about their drains, because these drains do not happen.
+    mutating func keepOnly(plannedNodes: Set<Int>, in context: PreflightContext) {
+        findings = findings.withEffects(onlyOn: Set(plannedNodes.map(context.nodeName)))
+        nodes.removeAll { !plannedNodes.contains($0) }
+    }
+
+    /// Blocks the node, or turns the obstacle into a warning if a waiver matches.
+    private mutating func add(_ obstacle: PreflightObstacle, in context: PreflightContext) {
+        let (rule, node) = (obstacle.rule, context.nodeName(obstacle.node))
+        let podSubjects = obstacle.pod.map { context.cluster.pod($0)?.waiverSubjects ?? ["\($0)"] }
+        let subjects = obstacle.subjects ?? podSubjects ?? [obstacle.budget?.description ?? node]
+        var finding = Finding(
+            rule: rule,
+            severity: .obstacle,
+            node: node,
+            pod: obstacle.pod,
+            budget: obstacle.budget,
+            subject: rule.isWaivable && context.acceptsWaivers(for: rule) ? subjects.first : nil,
+            fact: obstacle.fact,
+            message: obstacle.message,
+            fix: obstacle.fix
+        )
+        if let waiver = context.waiver(for: rule, subjects: subjects) {
+            usedWaivers.insert(waiver)
+            finding.severity = .warning
+            finding.problem = "\(finding.problem); waived until \(waiver.until): \(waiver.reason)"
+        } else {
+            blockedNodes.insert(obstacle.node)
+        }
+        findings.append(finding)
+        if let pod = obstacle.unschedulablePod { unschedulablePods.insert(pod) }
+    }
+
+    private mutating func add(_ outage: PreflightCheckResult.WaivedOutage) {
+        for index in findings.indices
+        where findings[index].pod == outage.pod && findings[index].severity == .warning && findings[index].outage == nil
+            && Waivers.placeRules.contains(findings[index].rule)
+        {
+            findings[index].workload = outage.workload
+            findings[index].outage = outage.duration
+        }
+    }
+}

@@ -1,0 +1,94 @@
+import ClusterModel
+
+/// Runs the preflight checks in order, and merges their results.
+///
+/// Checks also run for nodes that are already blocked, so that the user sees all obstacles at once.
+struct PreflightRunner {
+    private let context: PreflightContext
+    private let detail: PlanDetail
+    private(set) var report: PreflightReport
+
+    init(context: PreflightContext, detail: PlanDetail) {
+        self.context = context
+        self.detail = detail
+        let nodes = context.cluster.nodes
+        report = PreflightReport(nodes: nodes.indices.filter { context.request.chooses(nodes[$0]) })
+    }
+
+    /// Runs the checks that decide which nodes the search may plan.
+    ///
+    /// - Parameter machineFindings: See ``CampaignPlanner/machineFindings``.
+    mutating func runBeforeSearch(machineFindings: [Finding]) {
+        run(NodeSelectionCheck(context: context, nodes: nodes))
+        run(SnapshotCheck(context: context), from: .everything)
+        run(PendingPodsCheck(context: context), from: .everything)
+        run(UnknownNodeNameCheck(context: context), from: .everything)
+        run(ReplacementNodeCheck(context: context, nodes: nodes))
+        run(NodeReadyCheck(context: context, nodes: nodes))
+        run(EtcdMemberRemovalCheck(context: context, nodes: nodes))
+        run(ExternalMaintenanceCheck(context: context, nodes: nodes))
+        run(NodeDeletionCheck(context: context, blockedNodes: report.blockedNodes))
+        run(NodeAgentCheck(context: context), from: .everything)
+        run(VersionSkewCheck(context: context, nodes: nodes))
+        // A run that plans again skips this check: its own upgrade has changed the versions that the cluster shows.
+        run(ReleaseChangesCheck(context: context, nodes: nodes), from: .everything)
+        run(MachineFindingsCheck(context: context, machineFindings: machineFindings, earlier: report))
+        run(ControlPlaneQuorumCheck(context: context, nodes: nodes))
+        run(DeletedVolumeCheck(context: context, nodes: nodes))
+        run(BarePodCheck(context: context, nodes: nodes))
+        run(DoNotEvictCheck(context: context, nodes: nodes))
+        run(RunningJobCheck(context: context, nodes: nodes))
+        run(OverlappingBudgetsCheck(context: context, nodes: nodes))
+        run(UnknownControllerCheck(context: context, nodes: nodes))
+        run(CordonTolerationCheck(context: context, nodes: nodes))
+        run(SlowShutdownCheck(context: context, nodes: nodes))
+        run(EvictionRiskCheck(context: context, nodes: nodes))
+        run(DisruptionBudgetCheck(context: context, nodes: nodes))
+        run(BrokenPodCheck(context: context, nodes: nodes))
+        run(EmptyBudgetCheck(context: context))
+        run(OperatorBudgetCheck(context: context, nodes: nodes))
+        run(UnschedulablePodCheck(context: context, nodes: nodes))
+        run(JobBackoffLimitCheck(context: context, nodes: nodes))
+        // This check must be the last one, because it needs all obstacles of the control plane.
+        run(ControlPlaneFirstCheck(context: context, earlier: report))
+    }
+
+    /// Runs the checks that explain the waves that the search has found.
+    mutating func runAfterSearch(_ search: WaveSearchOutcome) {
+        if detail < .obstacles { return }
+        let plannedNodes = search.draft.waves.flatMap(\.nodes)
+        let planned = Set(plannedNodes)
+        let drainOrder = plannedNodes + report.drainableNodes.filter { !planned.contains($0) }
+        run(ImageAvailabilityCheck(context: context, drainOrder: drainOrder), from: .everything)
+        run(CPUArchitectureCheck(context: context, drainOrder: drainOrder), from: .everything)
+        run(SharedVolumeCheck(context: context, drainOrder: drainOrder), from: .everything)
+        run(HostPathDataCheck(context: context, drainOrder: drainOrder), from: .everything)
+        run(UnplannedNodeCheck(context: context, search: search, earlier: report))
+        if detail < .everything { return }
+
+        report.keepOnly(plannedNodes: planned, in: context)
+        let drained = report.drainableNodes
+        run(ExternalEtcdCheck(context: context, nodes: nodes))
+        run(EmptyDirCheck(context: context, nodes: drained))
+        run(SingleReplicaCheck(context: context, nodes: drained))
+        run(JobRestartCheck(context: context, nodes: drained))
+        run(VirtualMachineRestartCheck(context: context, nodes: drained))
+        run(SingleNodeServiceCheck(context: context, nodes: drained))
+        run(NodeAddressCheck(context: context, nodes: drained))
+        run(SealedVaultCheck(context: context, nodes: drained))
+        run(WebhookOutageCheck(context: context, nodes: drained, draft: search.draft))
+        run(WaitingPodCheck(context: context, search: search, earlierFindings: report.findings))
+        run(PreemptionCheck(context: context, draft: search.draft, task: search.end.task))
+        run(WorkloadOutageCheck(context: context, draft: search.draft))
+        run(JobEvictionCountCheck(context: context, draft: search.draft))
+        run(JobTimeoutCheck(context: context, nodes: drained))
+        // This check must be the last one, because it needs all waivers that were used.
+        run(UnusedWaiverCheck(context: context, earlier: report))
+    }
+
+    private var nodes: [Int] { report.nodes }
+
+    private mutating func run(_ check: some PreflightCheck, from minDetail: PlanDetail = .waves) {
+        if detail >= minDetail { report.merge(check.run(), in: context) }
+    }
+}
