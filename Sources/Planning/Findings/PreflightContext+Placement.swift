@@ -84,8 +84,13 @@ extension PreflightContext {
             // The fix is useless if the pod could not wait for another reason.
             return (why: why, fix: fits && budgetsAllowWaiting(of: pod, on: node) ? fix : nil)
         }
-        if fits { return nil }
-        return (why: ": its next pod asks for more than that node has", fix: nil)
+        if !fits { return (why: ": its next pod asks for more than that node has", fix: nil) }
+        let pending = indexed.pendingPods(aheadOf: pod, on: node)
+        guard let first = pending.first, !indexed.canEverHold(node, pending + [pod]) else { return nil }
+        return (
+            why: ": \(indexed.pod(first).id) is Pending, and would take its room",
+            fix: "make room for pending \(wording.pod)s first, or delete them"
+        )
     }
 
     /// Explains why the pod's own node no longer admits it. In the message, the text follows the name of the node.
