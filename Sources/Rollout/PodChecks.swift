@@ -18,6 +18,9 @@ struct PodChecks: Sendable {
     var probes: [String: Probe] = [:]
     /// By node. The journal does not restore this.
     var firstPods: [String: FirstPod] = [:]
+    /// By cordoned node: its evictable pods whose workloads have pods that are expected to wait for their node.
+    /// The journal does not restore this.
+    var waitingPods: [String: [Pod]] = [:]
     /// Nodes that had no probe pod, and on which no pod has started yet.
     private(set) var unprovenNodes: Set<String> = []
     /// Nodes that have failed the checks after their maintenance, and have not passed them since.
@@ -29,6 +32,7 @@ struct PodChecks: Sendable {
     mutating func apply(_ event: Event, to nodes: [String: NodeProgress], at instant: Instant) {
         switch event {
         case .evictionAdmitted, .deletionAdmitted, .podGone: lastEviction = instant
+        case .uncordoned(let node): waitingPods[node] = nil
         case .resumed, .aborting: (probes, firstPods) = ([:], [:])
         case .podStarted(let node, _), .probeUnavailable(let node, _), .nodeFailed(let node, _, _):
             (probes[node], firstPods[node]) = (nil, nil)

@@ -79,6 +79,7 @@ extension Rollout {
             // Between two steps somebody may have given it back, and pods have come.
             if [.admitted, .servicing].contains(nodes[node]?.phase) { nodes[node]?.enter(.draining, at: instant) }
             carried[node] = view.map { Set($0.pods(on: node).filter(\.isEvictable).compactMap(\.workload)) }
+            rememberWaitingPods(on: node)
             arrivals[node] = nil
             watchArrivals(on: node)
         case .drained(let node), .evacuated(let node):

@@ -116,10 +116,31 @@ extension Rollout {
         podChecks.unprovenNodes.contains { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
 
+    /// A pod counts even if the wave's proof expected it to wait for its own node. The proof may have seen the unproven
+    /// node before its cordon or its `unschedulable` taint was removed.
     private func hasUnscheduledReplacements(_ view: LiveCluster) -> Bool {
         let unscheduled = Dictionary(grouping: view.pods(on: "").compactMap(\.workload), by: \.self)
-        return shortfalls(in: view, nodesAreOut: true).contains {
-            view.stayingPods(of: $0.workload) - unscheduled[$0.workload, default: []].count < $0.wanted
+        let waitingPods = Dictionary(grouping: podChecks.waitingPods.values.joined(), by: \.workload)
+        return shortfalls(in: view, nodesAreOut: false).contains { workload, _, wanted in
+            let scheduled = view.stayingPods(of: workload) - unscheduled[workload, default: []].count
+            let excluded = waitingPods[workload, default: []].count { !mayTestUnprovenNode($0, view) }
+            return scheduled < wanted - min(excluded, waitingForNode[workload, default: 0])
+        }
+    }
+
+    /// True if the pod's replacement needs the pod network, and may run on an unproven node that is uncordoned.
+    private func mayTestUnprovenNode(_ pod: Pod, _ view: LiveCluster) -> Bool {
+        if pod.isInHostNetwork || pod.role == .leavesWithNode { return false }
+        let requirements = NodeRequirements(of: pod, images: ImageNeeds(), volumes: view.picture.volumes(of: pod))
+        return podChecks.unprovenNodes.lazy.compactMap(view.node).contains { node in
+            nodes[node.name]?.isCordoned == false && requirements.mismatch(with: node, isBack: true) == nil
+        }
+    }
+
+    /// Keeps the specs of the pods that may wait for this node, because the drain deletes these pods.
+    mutating func rememberWaitingPods(on node: String) {
+        podChecks.waitingPods[node] = view?.pods(on: node).filter { pod in
+            pod.isEvictable && pod.workload.map { waitingForNode[$0] != nil } ?? false
         }
     }
 

@@ -23,11 +23,13 @@ struct PodCheckTests {
     }
 
     /// `a` is back without a proof, and `b` is cordoned.
-    private func unproven(pods: [Pod] = .web(on: "b", "c")) -> Machine {
+    ///
+    /// - Parameter waiting: How many pods the proof of the second wave expects to wait for `b`.
+    private func unproven(pods: [Pod] = .web(on: "b", "c"), waiting: Int? = nil) -> Machine {
         var machine = maintained(pods: pods)
         machine.replay([Self.noProbe, .verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1)])
         machine.look(after: .seconds(60))
-        let health = WorkloadHealth(workload: Machine.web, healthy: 2)
+        let health = WorkloadHealth(workload: Machine.web, healthy: 2, waiting: waiting)
         machine.replay([.waveAdmitted(wave: 2, healthy: [health]), .cordoned(node: "b")])
         return machine
     }
@@ -134,6 +136,28 @@ struct PodCheckTests {
         machine.pods.removeFirst()
         #expect(machine.look().isEmpty)
         #expect(machine.look(after: .seconds(30)) == [.step(0, on: "b")])
+    }
+
+    /// Just after its uncordon, `a` still has the taint `unschedulable`. So the proof finds no other node for the pod.
+    @Test(arguments: [true, false])
+    func `the next node also waits for a replacement that was expected to wait for its own node`(isCreated: Bool) {
+        var machine = unproven(waiting: 1)
+        machine.nodes[0].taints = [Taint(key: Taint.unschedulableKey, effect: .noSchedule)]
+        machine.pods = [machine.pods[1]] + (isCreated ? [.named("new", on: nil)] : [])
+        machine.replay([.evicted("p", from: "b"), .gone("p", from: "b"), .drained(node: "b")])
+        #expect(machine.look().isEmpty)
+        machine.nodes[0].taints = []
+        machine.pods = [machine.pods[0], Self.hanging]
+        #expect(machine.look(after: .seconds(1)).isEmpty)
+        #expect(machine.rollout.wait(of: "b")?.reason == "shop/new has to start on a first")
+    }
+
+    @Test func `the next node does not wait for a replacement that cannot run on the returned node`() {
+        let pinned = Pod.named("p", on: "b") { $0.nodeSelector = ["disk": "ssd"] }
+        var machine = unproven(pods: [pinned, .named("q", on: "c")], waiting: 1)
+        machine.pods.removeFirst()
+        machine.replay([.evicted("p", from: "b"), .gone("p", from: "b"), .drained(node: "b")])
+        #expect(machine.look() == [.step(0, on: "b")])
     }
 
     @Test func `a pod in the host network proves nothing`() {
