@@ -144,6 +144,8 @@ extension Processes {
                 let alias = try #require(names?.alias(of: "bystander"))
                 try site.writeEntry("selector: role!=\(alias)")
                 try await site.run(make, exits: 1).says("\(alias), a name from an anonymous snapshot")
+                try site.scratch.write("damaged", to: "\(Site.reports)/00000002-snapshot.json.gz")
+                try await site.run(make).complains("the selector is not checked", "00000002-snapshot.json.gz")
                 // A desk without the snapshot cannot know, so the site refuses it.
                 try site.scratch.remove("\(Site.reports)/00000002-snapshot.json.gz")
                 try await site.order("orders/2.order", "patches.yaml --action maintain")

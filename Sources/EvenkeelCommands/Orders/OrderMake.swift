@@ -129,13 +129,20 @@ struct OrderMake: AsyncParsableCommand {
         return order
     }
 
+    /// An unreadable snapshot only gives a warning, because the site checks the selector again.
+    private static func nodes(inSnapshot file: String) -> [Node] {
+        do { return try Cluster(snapshots: [file], startsFirst: false).nodes } catch {
+            Console.note("evenkeel: the selector is not checked against a snapshot that cannot be read: \(error)")
+            return []
+        }
+    }
+
     private func standingOrder() throws -> StandingOrder {
         let standing = try StandingOrder(file: try givenFile("settings.yaml"))
         let snapshots = site.map(SiteReports.snapshots(in:)) ?? []
         try standing.refuseAnonymousLabels { word in
-            // A snapshot that cannot be read is skipped, so its labels are not checked.
-            snapshots.lazy.compactMap { try? Cluster(snapshots: [$0], startsFirst: false) }.contains { cluster in
-                cluster.nodes.flatMap(\.labels).contains {
+            snapshots.contains { file in
+                Self.nodes(inSnapshot: file).flatMap(\.labels).contains {
                     StandingOrder.words(in: "\($0.key)=\($0.value)").contains(word)
                 }
             }
@@ -228,7 +235,7 @@ struct OrderMake: AsyncParsableCommand {
 
     /// Gigabytes take their time.
     private func read(_ path: String, at place: String) throws -> OrderedFile {
-        let size = (try? FileManager.default.attributesOfItem(atPath: place))?[.size] as? UInt64 ?? 0
+        let size = tryOrLog { try FileManager.default.attributesOfItem(atPath: place) }?[.size] as? UInt64 ?? 0
         if size > 100 << 20 { Console.note("evenkeel: reading \(place) (\(ByteCount.text(size)))") }
         return try OrderedFile(path: path, at: place)
     }
