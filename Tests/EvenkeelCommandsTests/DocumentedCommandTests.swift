@@ -40,7 +40,8 @@ struct DocumentedCommandTests {
             let own = "help-" + line.command.replacing(" ", with: "-")
             // `evenkeel plan … --max-out 3` is true of each of its subcommands.
             let texts = helps.filter { $0.key == own + ".txt" || $0.key.hasPrefix(own + "-") }.values
-            for option in line.options {
+            // Every command accepts the log options, and only the root lists them.
+            for option in line.options where LogOptions.split([option]).log.isEmpty {
                 let isKnown = texts.contains { text in
                     [" ", "\n", "/", ",", "."].contains { text.contains(option + $0) }
                 }

@@ -75,7 +75,9 @@ extension Processes {
         /// Runs the plan with this password in its file, and answers what the terminal shows.
         private func screen(password: String, options: String, exits code: Int32, _ site: Site) async throws -> String {
             try site.scratch.write("\(password)\n", to: "password", mode: 0o600)
-            let run = try await site.tool.shell("COMMAND='run plan.json --verbose \(options)'\n" + Self.typing)
+            let run = try await site.tool.shell(
+                "COMMAND='run plan.json --verbose --log-file debug.log \(options)'\n" + Self.typing
+            )
             run.ends(.exited(code)).omits("hunter2", "correct horse")
             #expect(try site.scratch.files(holding: "hunter2") == ["password"])
             #expect(try site.scratch.files(holding: "correct horse") == ["phrase"])
@@ -101,6 +103,7 @@ extension Processes {
 
                 let done = try await screen(password: Self.password, options: "--output json", exits: 0, site)
                 #expect(done.contains("step as root"), "\(done)")
+                site.scratch.expectLogEntry("ssh command", "step count", "exit=0")
                 await site.expectServiced()
                 #expect(site.scratch.lines("serviced.ps").contains { $0.contains("sudo") })
                 try await site.run("report --output json").omits("hunter2", "correct horse")
