@@ -121,7 +121,7 @@ struct PlanBounds {
             for node in all {
                 let offer = max(0, indexed.capacity[node, column] - indexed.fixed[node, column])
                 let moving = indexed.evictablePods[node].reduce(0) { sum, pod in
-                    podsWaitingForNode.contains(pod)
+                    podsWaitingForNode.contains(pod) || indexed.fate[pod] != .moves
                         ? sum : sum + min(indexed.requests[pod, column], indexed.held[pod, column])
                 }
                 if moving > offer { return most }
