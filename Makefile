@@ -13,16 +13,16 @@ OUTPUT_TEST_PACKAGES := chromium prometheus fonts-dejavu-core fonts-nanum tmux
 TIMED := SSHTests 'Processes/R' 'Processes/[S-Z]' NodeAccessTests 'Processes/[A-J]' \
   'EvenkeelCommandsTests\.(?!Processes)' 'Processes/[K-Q]'
 # All tests, split into parts that run in parallel. The part `-` has the remaining tests.
-PARTS := $(TIMED) 'ExecutionTests|ReportingTests' - 'ContractTests|PracticeTests' PlanningTests
+PARTS := $(TIMED) 'ExecutionTests|ReportingTests' - 'ContractTests|SimulationTests' PlanningTests
 # `make test` runs a sample of the random cases, and `make thorough` runs all. Only `make soak` runs all cases of these suites.
 LONGEST := LedgerTests|PracticeWavesTests|PlannerBruteForceTests|CampaignHopTests
 # Suites that need a browser, Prometheus, moto or tmux.
 WITH_PROGRAMS := BrowserTests|PromtoolTests|ScrapeTests|MotoTests|TerminalTests
 # Unlike `swift test`, this script fails if a pattern matches no test.
 RUN_TESTS := $(CURDIR)/scripts/run-tests.sh
-SOURCES := Package.swift Sources Tests
+SOURCES := Package.swift Sources Tests Benchmarks
 # `make lint` finds the scripts by their extension or their shebang line.
-FOR_EACH_FILE := find . \( -name '.build*' -o -name .git -o -path ./dist -o -path ./Tests/Released \) -prune -o -type f -exec
+FOR_EACH_FILE := find . \( -name '.build*' -o -name .git -o -path ./dist -o -path ./Tests/Fixtures/Released \) -prune -o -type f -exec
 SHELL_SCRIPTS = $(shell $(FOR_EACH_FILE) awk 'FILENAME ~ /\.sh$$/ || /^\043!.*[\/ ](ba|da)?sh( |$$)/ { print FILENAME } { nextfile }' {} +)
 PYTHON_SCRIPTS = $(shell $(FOR_EACH_FILE) awk 'FILENAME ~ /\.py$$/ || /^\043!.*python/ { print FILENAME } { nextfile }' {} +)
 # The libraries that a release links statically. The linker gets a folder that has only their static archives.
@@ -34,7 +34,7 @@ help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup: ## Install the Debian packages that building and testing need
-	@Tests/Lab/debian-packages.sh $(PACKAGES)
+	@scripts/debian-packages.sh $(PACKAGES)
 
 build: setup ## Build the command-line tool
 	swift build
@@ -49,19 +49,19 @@ demo: setup ## Upgrade a simulated cluster and show the report
 	@.build/debug/evenkeel demo --state-dir .build/demo
 
 test: setup ## Run the unit and integration tests
-	@Tests/Lab/debian-packages.sh $(TEST_PACKAGES)
+	@scripts/debian-packages.sh $(TEST_PACKAGES)
 	swift build --build-tests
-	Tests/Lab/side-by-side.sh 1 $(PARTS)
+	scripts/side-by-side.sh 1 $(PARTS)
 
 thorough: setup ## Run the tests with all random cases, and those marked `.thorough`
-	@Tests/Lab/debian-packages.sh $(TEST_PACKAGES)
+	@scripts/debian-packages.sh $(TEST_PACKAGES)
 	swift build --build-tests
-	EVENKEEL_THOROUGH=1 SKIP='$(LONGEST)' timeout 3600 Tests/Lab/side-by-side.sh 1 $(PARTS)
+	EVENKEEL_THOROUGH=1 SKIP='$(LONGEST)' timeout 3600 scripts/side-by-side.sh 1 $(PARTS)
 
 # The commits of earlier releases.
-RELEASES ?= $(notdir $(wildcard Tests/Released/*))
+RELEASES ?= $(notdir $(wildcard Tests/Fixtures/Released/*))
 compatibility: setup ## Build earlier releases from the Git history, kill their runs, and finish these with the present program
-	@Tests/Lab/debian-packages.sh git:git
+	@scripts/debian-packages.sh git:git
 	swift build --build-tests
 	for release in $(RELEASES); do \
 	  program=$$(scripts/build-release.sh $$release) && \
@@ -71,21 +71,21 @@ compatibility: setup ## Build earlier releases from the Git history, kill their 
 # How many times `make deflake` runs the tests.
 ROUNDS ?= 10
 deflake: setup ## Run the timing-dependent tests ten times under full CPU load
-	@Tests/Lab/debian-packages.sh $(TEST_PACKAGES)
+	@scripts/debian-packages.sh $(TEST_PACKAGES)
 	swift build --build-tests
 	@trap 'kill $$(jobs -p)' EXIT; for core in $$(seq $$(nproc)); do (while :; do :; done) & done; \
-	  Tests/Lab/side-by-side.sh $(ROUNDS) $(TIMED) PracticeTests
+	  scripts/side-by-side.sh $(ROUNDS) $(TIMED) SimulationTests
 
-# The row numbers of Tests/Lab/mutations.txt to test. The default is all rows.
+# The row numbers of scripts/mutations.txt to test. The default is all rows.
 FAULTS ?=
 mutations: setup ## Run mutation tests, and list the mutations that no test detects
-	@Tests/Lab/debian-packages.sh $(TEST_PACKAGES) python3:python3
-	Tests/Lab/mutations.py $(FAULTS)
+	@scripts/debian-packages.sh $(TEST_PACKAGES) python3:python3
+	scripts/mutations.py $(FAULTS)
 
 # The versions of the control plane: `oldest`, `newest`, or others that conda-forge has, such as 1.31.2.
 KUBERNETES ?= oldest newest
 conformance: setup ## Run many random cases, and test against real Kubernetes control planes, Docker, a browser and Prometheus
-	@Tests/Lab/debian-packages.sh $(LAB_PACKAGES) $(OUTPUT_TEST_PACKAGES)
+	@scripts/debian-packages.sh $(LAB_PACKAGES) $(OUTPUT_TEST_PACKAGES)
 	@python3 -c 'import moto.server' 2>/dev/null || python3 -m pip install --quiet 'moto[server,ecs,ec2]'
 	swift build --build-tests
 	for version in $(KUBERNETES); do \
@@ -110,11 +110,11 @@ conformance: setup ## Run many random cases, and test against real Kubernetes co
 	[ "$$(id -u)" != 0 ] || { $(MAKE) packages && Tests/Lab/packages.sh; }
 
 smoke: setup ## Run the demo, and maintain a real Kubernetes control plane and real Docker hosts
-	@Tests/Lab/debian-packages.sh $(LAB_PACKAGES)
+	@scripts/debian-packages.sh $(LAB_PACKAGES)
 	swift build --build-tests
 	@# These tests mostly wait, so they run in parallel. Docker engines need root.
 	@trap 'kill $$(jobs -p) 2>/dev/null' EXIT; \
-	{ EVENKEEL_THOROUGH=1 Tests/Lab/side-by-side.sh 1 DemoTests && if [ "$$(id -u)" = 0 ]; then \
+	{ EVENKEEL_THOROUGH=1 scripts/side-by-side.sh 1 DemoTests && if [ "$$(id -u)" = 0 ]; then \
 	  Tests/Lab/swarm.sh run --workers 0 --plain -- \
 	    $(CURDIR)/Tests/Lab/compose-campaign.sh $(CURDIR)/.build/debug/evenkeel 3; \
 	fi; } & \
@@ -125,7 +125,7 @@ smoke: setup ## Run the demo, and maintain a real Kubernetes control plane and r
 CASES ?=
 e2e: ## Upgrade, patch and break real kubeadm clusters; needs root and micromamba. CASES="upgrade rollback" runs some
 	@Tests/Lab/kubeadm/lab.sh check
-	@Tests/Lab/debian-packages.sh python3:python3
+	@scripts/debian-packages.sh python3:python3
 	@Tests/Lab/kubeadm/e2e.py $(CASES)
 
 # The number of runs that are killed at random, the number of random runs on the real control plane, and their first seed.
@@ -133,7 +133,7 @@ EVENKEEL_SOAK ?= 20
 EVENKEEL_CAMPAIGNS ?= 30
 EVENKEEL_SEED ?= 100
 soak: setup ## Run the long tests: EVENKEEL_SOAK=20 killed runs, EVENKEEL_CAMPAIGNS=30 random runs, comparison with kubectl drain
-	@Tests/Lab/debian-packages.sh $(LAB_PACKAGES) kubernetes-client:kubectl
+	@scripts/debian-packages.sh $(LAB_PACKAGES) kubernetes-client:kubectl
 	swift build --build-tests
 	EVENKEEL_SOAK=$(EVENKEEL_SOAK) $(RUN_TESTS) --no-parallel --filter "EvenkeelCommandsTests.*DrainComparisonTests"
 	EVENKEEL_SOAK=$(EVENKEEL_SOAK) EVENKEEL_CAMPAIGNS=$(EVENKEEL_CAMPAIGNS) EVENKEEL_SEED=$(EVENKEEL_SEED) \
@@ -152,10 +152,10 @@ bench: setup ## Run the benchmarks: make bench SECTION=journal, "planning SNAPSH
 	.build/release/Benchmarks $(SECTION)
 
 release: setup ## Build a stripped, portable binary and its SHA-256 sum in dist/
-	@Tests/Lab/debian-packages.sh libssl-dev zlib1g-dev dpkg-dev debian-archive-keyring make
+	@scripts/debian-packages.sh libssl-dev zlib1g-dev dpkg-dev debian-archive-keyring make
 	install -d dist .build/archives
 	for name in $(ARCHIVES); do ln -sf "$$(cc -print-file-name=lib$$name.a)" .build/archives/; done
-	Tests/Lab/curl-archive.sh .build/archives
+	scripts/curl-archive.sh .build/archives
 	@# Override every pkg-config file. If one named the system folder, the linker could find shared libraries there first.
 	for parts in 'libssh2 -lssh2' 'libcurl -lcurl -lssl' 'libcrypto ' 'zlib '; do \
 	  printf 'Name: %s\nDescription: as an archive\nVersion: 1\nLibs: -L%s %s -lcrypto -lz\n' "$${parts%% *}" \
@@ -172,7 +172,7 @@ release: setup ## Build a stripped, portable binary and its SHA-256 sum in dist/
 	@ls -l dist && ldd dist/evenkeel
 
 packages: release ## Build a .deb, an .rpm, a container image and checksums in dist/; SIGNING_KEY=FILE signs them
-	@Tests/Lab/debian-packages.sh jq rpm:rpmbuild gpg:gpg openssh-client:ssh
+	@scripts/debian-packages.sh jq rpm:rpmbuild gpg:gpg openssh-client:ssh
 	swift build --product generate-manual
 	packaging/image.sh
 	packaging/build.sh
@@ -182,7 +182,7 @@ format: ## Format the Swift code
 
 lint: ## Check the Swift format, and lint all shell and Python scripts
 	swift format lint --strict -r $(SOURCES)
-	@Tests/Lab/debian-packages.sh shellcheck:shellcheck mypy:mypy pyflakes3:pyflakes3
+	@scripts/debian-packages.sh shellcheck:shellcheck mypy:mypy pyflakes3:pyflakes3
 	shellcheck --external-sources --source-path=SCRIPTDIR $(SHELL_SCRIPTS)
 	pyflakes3 $(PYTHON_SCRIPTS)
 	mypy --strict --cache-dir .build/mypy $(PYTHON_SCRIPTS)

@@ -9,29 +9,49 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
-/// Modules that a debug build optimises too, as the tests plan thousands of times. `-Xswiftc -Onone` takes that back.
+/// A debug build optimises these modules too, because the tests make thousands of plans. `-Xswiftc -Onone` turns this
+/// off.
 let optimised = ["ClusterModel", "Planning"]
 
-/// A room of the house: lower ones know nothing of higher ones.
-func room(_ name: String, _ dependencies: [Target.Dependency] = [], embedded: [String] = []) -> Target {
-    .target(
+/// A target has the name of its folder.
+func targetName(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
+
+/// - Parameters:
+///   - path: the folder of the module below `Sources/`.
+///   - embedded: files of that folder that are compiled into the program.
+func module(_ path: String, _ dependencies: [Target.Dependency] = [], embedded: [String] = []) -> Target {
+    let name = targetName(path)
+    return .target(
         name: name,
         dependencies: dependencies,
+        path: "Sources/\(path)",
         resources: embedded.map { .embedInCode($0) },
         swiftSettings: strict + (optimised.contains(name) ? [.unsafeFlags(["-O"], .when(configuration: .debug))] : [])
     )
 }
 
-func tests(of name: String, _ dependencies: [Target.Dependency] = [], data: [String] = []) -> Target {
+func systemLibrary(_ name: String, pkgConfig: String, debianPackage: String) -> Target {
+    .systemLibrary(name: name, path: "Sources/CShims/\(name)", pkgConfig: pkgConfig, providers: [.apt([debianPackage])])
+}
+
+/// - Parameters:
+///   - path: the folder of the test target below `Tests/`.
+///   - data: files and folders in it that the tests read from the source tree.
+func tests(_ path: String, _ dependencies: [Target.Dependency] = [], data: [String] = []) -> Target {
     .testTarget(
-        name: name + "Tests",
-        dependencies: [.byName(name: name), "TestSupport"] + dependencies,
+        name: targetName(path),
+        dependencies: ["TestSupport"] + dependencies,
+        path: "Tests/\(path)",
         exclude: data,
         swiftSettings: strict
     )
 }
 
-/// `Sources/BuiltInPlaybooks/playbooks` is a link to the folder `playbooks/`.
+func testSupport(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
+    .target(name: name, dependencies: dependencies, path: "Tests/Support/\(name)", swiftSettings: strict)
+}
+
+/// `Sources/Infrastructure/BuiltInPlaybooks/playbooks` is a symbolic link to the folder `playbooks/`.
 let builtInPlaybooks = [
     "containerd-upgrade",
     "docker-upgrade",
@@ -98,236 +118,193 @@ let package = Package(
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
     ],
     targets: [
-        // Pure: values only.
-        room("ClusterModel"),
-        room("Releases", ["ClusterModel", yams], embedded: ["add-ons.json", "kubernetes.json"]),
-        room("Planning", ["ClusterModel", "Releases"]),
-        room("Rollout", ["ClusterModel", "Planning"]),
-        room("Reliability", ["ClusterModel"]),
-        room("Scheduling", ["ClusterModel"]),
+        // A module imports only modules above it. `ImportTests` has the exact rules.
+        // The core modules do no input or output.
+        module("Core/ClusterModel"),
+        module("Core/KubernetesReleases", ["ClusterModel", yams], embedded: ["add-ons.json", "kubernetes.json"]),
+        module("Core/Planning", ["ClusterModel", "KubernetesReleases"]),
+        module("Core/Rollout", ["ClusterModel", "Planning"]),
+        module("Core/Availability", ["ClusterModel"]),
 
-        // Boundary: what people write, and what the machine needs of the world.
-        room(
-            "BuiltInPlaybooks",
+        systemLibrary("CLibCrypto", pkgConfig: "libcrypto", debianPackage: "libssl-dev"),
+        systemLibrary("CLibCurl", pkgConfig: "libcurl", debianPackage: "libcurl4-openssl-dev"),
+        systemLibrary("CLibSSH2", pkgConfig: "libssh2", debianPackage: "libssh2-1-dev"),
+        systemLibrary("CZlib", pkgConfig: "zlib", debianPackage: "zlib1g-dev"),
+        .target(name: "CLibCryptoInit", dependencies: ["CLibCrypto"], path: "Sources/CShims/CLibCryptoInit"),
+        .target(name: "COldGlibc", path: "Sources/CShims/COldGlibc"),
+
+        module("Infrastructure/Support", ["ClusterModel", logging]),
+        module(
+            "Infrastructure/BuiltInPlaybooks",
             embedded: builtInPlaybooks.map { "playbooks/\($0).yaml" }
                 + builtInLibrary.map { "playbooks/library/\($0).sh" }
         ),
-        room("Playbooks", ["BuiltInPlaybooks", "ClusterModel", logging, yams]),
-        room("Ports", ["ClusterModel", "Playbooks", "Reliability", "Rollout", logging]),
+        module("Infrastructure/Config", ["BuiltInPlaybooks", "ClusterModel", "Support", yams]),
+        module("Infrastructure/LibCrypto", ["CLibCrypto", "CLibCryptoInit"]),
+        module("Infrastructure/HTTP", ["CLibCryptoInit", "CLibCurl", logging, systemPackage]),
+        module("Infrastructure/SSH", ["CLibSSH2", "LibCrypto", deque, logging, nioCore, nioPosix]),
 
-        // Adapters: one outside technology each.
-        .systemLibrary(name: "CLibSSH2", pkgConfig: "libssh2", providers: [.apt(["libssh2-1-dev"])]),
-        .systemLibrary(name: "CLibCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
-        .systemLibrary(name: "CLibCurl", pkgConfig: "libcurl", providers: [.apt(["libcurl4-openssl-dev"])]),
-        .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
-        .target(name: "CLastingCrypto", dependencies: ["CLibCrypto"]),
-        room("LibCrypto", ["CLastingCrypto", "CLibCrypto"]),
-        room("HTTP", ["CLastingCrypto", "CLibCurl", logging, systemPackage]),
-        room("SSH", ["CLibSSH2", "LibCrypto", deque, logging, nioCore, nioPosix]),
+        module("Backends/BackendAPI", ["ClusterModel", "Support"]),
+        module(
+            "Backends/Kubernetes",
+            [
+                "BackendAPI", "CZlib", "ClusterModel", "HTTP", "KubernetesReleases", "LibCrypto", "Support", subprocess,
+                systemPackage, yams,
+            ]
+        ),
+        module("Backends/Docker", ["BackendAPI", "ClusterModel", "HTTP", "Support"]),
+        module("Backends/ECS", ["BackendAPI", "ClusterModel", "LibCrypto", "Support"]),
 
-        room("Terminal", ["ClusterModel", "Playbooks", "Ports", systemPackage, unixSignals]),
-        room(
-            "NodeAccess",
-            ["BuiltInPlaybooks", "ClusterModel", "Playbooks", "Ports", "Rollout", "SSH", nioCore, nioPosix, subprocess]
+        module(
+            "Services/Execution",
+            ["Availability", "BackendAPI", "ClusterModel", "Config", "Planning", "Rollout", "Support"]
         ),
-        room("DockerEngine", ["HTTP", "Ports"]),
-        room("Swarm", ["ClusterModel", "DockerEngine", "HTTP", "Ports"]),
-        room("Compose", ["ClusterModel", "DockerEngine", "HTTP", "Ports"]),
-        room("ECS", ["ClusterModel", "LibCrypto", "Ports"]),
-        room("Etcd", ["BuiltInPlaybooks", "ClusterModel", "NodeAccess", "Ports", "SSH"]),
-        room(
-            "Looks",
+        module(
+            "Services/NodeAccess",
             [
-                "ClusterModel", "HTTP", "NodeAccess", "Playbooks", "Ports", "Reliability", "SSH", nioCore, nioPosix,
-                subprocess, systemPackage,
+                "BuiltInPlaybooks", "ClusterModel", "Config", "Execution", "Rollout", "SSH", "Support", nioCore,
+                nioPosix, subprocess,
             ]
         ),
-        room("History", ["ClusterModel", "Ports", "Reliability", "Rollout", grdb]),
-        room(
-            "Kubernetes",
+        module("Services/Storage", ["Availability", "ClusterModel", "Rollout", "Support", grdb]),
+        module(
+            "Services/Monitoring",
             [
-                "CZlib", "ClusterModel", "HTTP", "LibCrypto", "Ports", "Releases", subprocess, systemPackage, yams,
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "NodeAccess", "SSH",
+                "Storage", "Support", nioCore, nioPosix, subprocess, systemPackage,
             ]
         ),
-
-        // Use cases.
-        room("Execution", ["ClusterModel", "Planning", "Playbooks", "Ports", "Reliability", "Rollout"]),
-        room("Doctor", ["ClusterModel", "Etcd", "NodeAccess", "Planning", "Ports", "Releases"]),
-        room("Reporting", ["ClusterModel", "Planning", "Ports", "Reliability", "Rollout"]),
-        room(
-            "Rehearsal",
+        module("Services/Reporting", ["Availability", "ClusterModel", "Planning", "Rollout", "Support"]),
+        module(
+            "Services/RemoteAgent",
             [
-                "ClusterModel", "Execution", "Planning", "Playbooks", "Ports", "Reliability", "Reporting", "Rollout",
-                "Scheduling", heap,
+                "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "LibCrypto", "Monitoring", "Planning",
+                "Reporting", "Rollout", "Support", subprocess, systemPackage,
             ]
         ),
-        room(
-            "Orders",
+        module(
+            "Services/Simulation",
             [
-                "ClusterModel", "Execution", "HTTP", "LibCrypto", "Looks", "Planning", "Playbooks", "Ports",
-                "Reporting", "Rollout", subprocess, systemPackage,
-            ]
-        ),
-        room(
-            "Watching",
-            ["ClusterModel", "History", "Looks", "NodeAccess", "Playbooks", "Ports", "Reliability"]
-        ),
-        room(
-            "Records",
-            [
-                "ClusterModel", "Execution", "History", "LibCrypto", "Looks", "Planning", "Playbooks", "Ports",
-                "Reliability", "Reporting", "Rollout", "Terminal",
-            ]
-        ),
-        room(
-            "Screens",
-            [
-                "ClusterModel", "Execution", "NodeAccess", "Planning", "Playbooks", "Ports", "Records", "Reliability",
-                "Reporting", "Rollout", "SSH", "Terminal", unixSignals,
-            ]
-        ),
-        room(
-            "Serving",
-            [
-                "ClusterModel", "Execution", "History", "Planning", "Ports", "Records", "Reliability", "Reporting",
-                "Rollout", "Screens", "Terminal", nioCore, nioPosix,
-            ]
-        ),
-        room(
-            "Campaigns",
-            [
-                "ClusterModel", "Etcd", "Execution", "HTTP", "History", "LibCrypto", "Looks", "NodeAccess", "Planning",
-                "Playbooks", "Ports", "Records", "Reliability", "Reporting", "Rollout", "SSH", "Screens", "Serving",
-                "Terminal", "Watching", nioCore, nioPosix, unixSignals,
-            ]
-        ),
-        room(
-            "Practice",
-            ["ClusterModel", "Scheduling", deque, heap, nioCore, nioHTTP1, nioPosix, subprocess, systemPackage],
-            embedded: ["hosts", "swarm", "tour", "waiting"].map { "Engines/\($0).sh" }
-        ),
-
-        // Edge.
-        room(
-            "EvenkeelCommands",
-            [
-                "Campaigns", "ClusterModel", "Compose", "DockerEngine", "Doctor", "ECS", "Execution", "HTTP", "History",
-                "Kubernetes", "Looks", "NodeAccess", "Orders", "Planning", "Playbooks", "Ports", "Practice", "Records",
-                "Rehearsal", "Reliability", "Reporting", "Rollout", "SSH", "Screens", "Serving", "Swarm", "Terminal",
-                "Watching", argumentParser, nioPosix, unixSignals,
-            ]
-        ),
-        .target(name: "COldGlibc"),
-        .executableTarget(name: "evenkeel", dependencies: ["COldGlibc", "EvenkeelCommands"], swiftSettings: strict),
-
-        // Tests, one target a room; the real components are in ConformanceTests.
-        .testTarget(name: "ArchitectureTests", dependencies: ["TestSupport"], swiftSettings: strict),
-        .testTarget(
-            name: "FieldTests",
-            dependencies: [
-                "ClusterModel", "Kubernetes", "Planning", "Ports", "Practice", "Rehearsal", "Releases", "Reporting",
-                "Rollout", "TestSupport",
+                "BackendAPI", "ClusterModel", "Config", "Execution", "Planning", "Reporting", "Rollout", "Support",
+                deque, heap, nioCore, nioHTTP1, nioPosix, subprocess, systemPackage,
             ],
-            exclude: ["Golden"],
+            embedded: ["hosts", "swarm", "tour", "waiting"].map { "Demo/Scripts/\($0).sh" }
+        ),
+
+        module(
+            "CLI/EvenkeelCommands",
+            [
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Docker", "ECS", "Execution", "HTTP",
+                "Kubernetes", "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess", "Planning", "RemoteAgent",
+                "Reporting", "Rollout", "SSH", "Simulation", "Storage", "Support", argumentParser, nioCore, nioPosix,
+                systemPackage, unixSignals,
+            ]
+        ),
+        .executableTarget(
+            name: "evenkeel",
+            dependencies: ["COldGlibc", "EvenkeelCommands"],
+            path: "Sources/CLI/evenkeel",
             swiftSettings: strict
         ),
-        tests(of: "ClusterModel"),
-        tests(of: "Rollout", ["ClusterModel", "Planning"]),
-        tests(of: "Execution", ["ClusterModel", "Planning", "Playbooks", "Ports", "Rollout", "Rehearsal"]),
-        tests(of: "History", ["ClusterModel", "Planning", "Ports", "Reliability", "Rollout", grdb]),
+
+        testSupport("TestSupport", ["BackendAPI", "ClusterModel", "Support", nioCore, nioHTTP1, nioPosix]),
+        testSupport("FakeECS", ["ClusterModel", "ECS"]),
+        testSupport("RunScenarios", ["TestSupport"]),
+
+        tests("ArchitectureTests"),
+        tests("Modules/AvailabilityTests", ["Availability", "ClusterModel"]),
+        tests("Modules/ClusterModelTests", ["ClusterModel"]),
+        tests("Modules/ConfigTests", ["BuiltInPlaybooks", "ClusterModel", "Config", yams], data: ["Problems"]),
         tests(
-            of: "Kubernetes",
-            ["ClusterModel", "HTTP", "Ports", nioCore, nioHTTP1, nioPosix],
+            "Modules/DockerTests",
+            ["BackendAPI", "ClusterModel", "Docker", "HTTP", "Planning", "Support", nioHTTP1],
+            data: ["Swarm/Recordings"]
+        ),
+        tests(
+            "Modules/ECSTests",
+            [
+                "BackendAPI", "ClusterModel", "Config", "ECS", "Execution", "FakeECS", "LibCrypto", "Planning",
+                "Rollout", "Simulation", "Support",
+            ]
+        ),
+        tests(
+            "Modules/EvenkeelCommandsTests",
+            [
+                "Availability", "BackendAPI", "ClusterModel", "Config", "ECS", "EvenkeelCommands", "Execution",
+                "FakeECS", "Monitoring", "NodeAccess", "Planning", "Reporting", "Rollout", "SSH", "Simulation",
+                "Storage", "Support", "evenkeel", argumentParser, grdb, nioCore, nioHTTP1, nioPosix, subprocess,
+                systemPackage, yams,
+            ],
+            data: ["Field", "Golden", "Output/Golden", "Snapshots"]
+        ),
+        tests(
+            "Modules/ExecutionTests",
+            [
+                "BackendAPI", "ClusterModel", "Config", "Execution", "Planning", "Rollout", "Simulation", "Support",
+            ]
+        ),
+        tests("Modules/HTTPTests", ["HTTP", nioHTTP1]),
+        tests("Modules/KubernetesReleasesTests", ["ClusterModel", "KubernetesReleases"]),
+        tests(
+            "Modules/KubernetesTests",
+            ["BackendAPI", "ClusterModel", "HTTP", "Kubernetes", "Support", nioCore, nioHTTP1, nioPosix],
             data: ["Recordings", "Snapshots"]
         ),
-        tests(of: "NodeAccess", ["ClusterModel", "Etcd", "Playbooks", "Ports", "Rollout", "SSH", nioCore, nioPosix]),
-        tests(of: "Planning", ["Campaigns", "ClusterModel", "Playbooks"]),
-        tests(of: "Playbooks", ["BuiltInPlaybooks", "ClusterModel", "Ports", yams], data: ["Problems"]),
-        tests(of: "Practice", ["ClusterModel", "HTTP"], data: ["Recordings"]),
-        tests(of: "Releases", ["ClusterModel"]),
-        tests(of: "Rehearsal", ["ClusterModel", "Execution", "Planning", "Ports", "Rollout"]),
-        tests(of: "Reliability", ["ClusterModel"]),
+        tests("Modules/LibCryptoTests", ["LibCrypto"]),
         tests(
-            of: "Compose",
-            ["ClusterModel", "DockerEngine", "Planning", "Ports", nioCore, nioHTTP1, nioPosix]
+            "Modules/MonitoringTests",
+            ["Availability", "BackendAPI", "ClusterModel", "Config", "Monitoring", "Storage", "Support"]
         ),
         tests(
-            of: "ECS",
-            [
-                "ECSPractice", "ClusterModel", "Execution", "LibCrypto", "Planning", "Playbooks", "Ports", "Rehearsal",
-                "Rollout",
-            ]
+            "Modules/NodeAccessTests",
+            ["ClusterModel", "Config", "Execution", "NodeAccess", "Rollout", "SSH", "Support", nioPosix]
         ),
-        tests(of: "Swarm", ["ClusterModel", "DockerEngine", "HTTP", "Planning", "Ports"], data: ["Recordings"]),
-        tests(of: "Watching", ["ClusterModel", "History", "Playbooks", "Ports", "Reliability"]),
-        tests(of: "Reporting", ["ClusterModel", "Planning", "Ports", "Rollout"], data: ["Golden"]),
-        .testTarget(
-            name: "EvenkeelCommandsTests",
-            dependencies: [
-                "Campaigns", "ClusterModel", "ECSPractice", "Etcd", "EvenkeelCommands", "Execution", "History",
-                "Kubernetes", "Looks", "NodeAccess", "Playbooks", "Planning", "Ports", "Practice", "Records",
-                "Reliability", "Reporting", "Rollout", "SSH", "Screens", "Serving", "Terminal", "TestSupport",
-                "evenkeel",
-                argumentParser, grdb, nioCore, nioHTTP1, nioPosix, subprocess, systemPackage, yams,
-            ],
-            exclude: ["Field", "Golden", "Snapshots"],
-            swiftSettings: strict
-        ),
-        tests(of: "Doctor", ["ClusterModel", "Etcd", "NodeAccess", "Planning", "Ports"]),
-        tests(of: "Etcd", ["ClusterModel"]),
-        tests(of: "HTTP", ["LibCrypto", nioCore, nioHTTP1, nioPosix]),
-        tests(of: "LibCrypto"),
-        tests(of: "Looks"),
-        tests(of: "Orders", ["ClusterModel", "Execution", "Ports", subprocess]),
+        tests("Modules/PlanningTests", ["ClusterModel", "Config", "EvenkeelCommands", "Planning"]),
         tests(
-            of: "Screens",
-            ["ClusterModel", "Execution", "Planning", "Ports", "Records", "Rollout", "Terminal"],
+            "Modules/RemoteAgentTests",
+            ["ClusterModel", "Execution", "RemoteAgent", "Reporting", "Support", subprocess, systemPackage]
+        ),
+        tests(
+            "Modules/ReportingTests",
+            ["Availability", "ClusterModel", "Planning", "Reporting", "Rollout"],
             data: ["Golden"]
         ),
-        tests(of: "Serving", ["ClusterModel", "Execution", "Ports", "Terminal", nioCore]),
-        tests(of: "Terminal", ["ClusterModel", "Ports"]),
-        tests(of: "SSH", ["LibCrypto", nioCore, nioPosix], data: ["Data"]),
+        tests("Modules/RolloutTests", ["ClusterModel", "Planning", "Rollout"]),
+        tests("Modules/SSHTests", ["LibCrypto", "SSH", nioCore, nioPosix], data: ["Data"]),
+        tests(
+            "Modules/SimulationTests",
+            [
+                "BackendAPI", "ClusterModel", "Execution", "HTTP", "Planning", "Reporting", "Rollout", "Simulation",
+                "Support",
+            ],
+            data: ["FakeKubernetes/Recordings"]
+        ),
+        tests("Modules/StorageTests", ["Availability", "ClusterModel", "Planning", "Rollout", "Storage", grdb]),
+        tests("Integration/ConformanceTests", ["RunScenarios", "evenkeel", nioCore, nioHTTP1, nioPosix]),
+        tests(
+            "Integration/ContractTests",
+            [
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "Kubernetes", "Monitoring",
+                "Planning", "RemoteAgent", "Reporting", "Rollout", "RunScenarios", "Simulation", "Storage", "Support",
+            ]
+        ),
+        tests(
+            "Integration/ScenarioTests",
+            [
+                "BackendAPI", "ClusterModel", "Kubernetes", "KubernetesReleases", "Planning", "Reporting", "Rollout",
+                "Simulation",
+            ],
+            data: ["Golden"]
+        ),
+
         .executableTarget(
             name: "Benchmarks",
             dependencies: [
-                "ClusterModel", "Execution", "History", "Kubernetes", "Planning", "Playbooks", "Ports", "Practice",
-                "Reliability", "Reporting", "Rollout", "SSH", "TestSupport", "Rehearsal", heap, nioCore, nioPosix,
-                subprocess, systemPackage,
+                "Availability", "ClusterModel", "Kubernetes", "Planning", "Reporting", "Rollout", "SSH", "Simulation",
+                "Storage", "TestSupport", heap, nioCore, nioPosix, subprocess, systemPackage,
             ],
-            path: "Tests/Benchmarks",
+            path: "Benchmarks",
             exclude: ["Data", "ssh-floor.c"],
-            swiftSettings: strict
-        ),
-        .target(
-            name: "TestSupport",
-            dependencies: ["ClusterModel", "Ports", nioCore, nioHTTP1, nioPosix],
-            path: "Tests/Support",
-            swiftSettings: strict
-        ),
-        .target(
-            name: "ECSPractice",
-            dependencies: ["ClusterModel", "ECS"],
-            path: "Tests/ECSPractice",
-            swiftSettings: strict
-        ),
-        .target(
-            name: "CampaignScripts",
-            dependencies: ["TestSupport"],
-            path: "Tests/CampaignScripts",
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "ContractTests",
-            dependencies: [
-                "CampaignScripts", "ClusterModel", "Execution", "HTTP", "History", "Kubernetes", "Orders", "Planning",
-                "Playbooks", "Ports", "Practice", "Rehearsal", "Reliability", "Reporting", "Rollout", "TestSupport",
-                "Watching",
-            ],
-            swiftSettings: strict
-        ),
-        .testTarget(
-            name: "ConformanceTests",
-            dependencies: ["CampaignScripts", "TestSupport", "evenkeel", nioCore, nioHTTP1, nioPosix],
             swiftSettings: strict
         ),
     ],

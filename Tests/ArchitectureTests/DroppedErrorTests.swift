@@ -1,13 +1,10 @@
 import Foundation
-import TestSupport
 import Testing
 
 /// An error that the program does not report must be in the debug log: use `tryOrLog` or `DebugLog.dropped`.
 struct DroppedErrorTests {
     /// Folders of the pure modules and of the simulators, which do not log.
-    private static let exemptFolders: Set = [
-        "ClusterModel", "Releases", "Planning", "Rollout", "Reliability", "Scheduling", "Practice", "Rehearsal",
-    ]
+    private static let exemptFolders = ["Sources/Core/", "Sources/Services/Simulation/"]
 
     /// The uses of `try?` whose error is not a failure. A cancelled sleep is allowed in every file.
     private static let allowedUses = [
@@ -25,14 +22,12 @@ struct DroppedErrorTests {
     private let sources: [(path: String, code: String)]
 
     init() throws {
-        let paths = try FileManager.default.subpathsOfDirectory(atPath: Project.file("Sources").path).filter {
-            $0.hasSuffix(".swift") && Self.exemptFolders.isDisjoint(with: $0.components(separatedBy: "/"))
-        }
-        try #require(paths.count > 500)
-        sources = try paths.map { path in
-            let lines = try Project.text(of: "Sources/\(path)").utf8.split(separator: UInt8(ascii: "\n"))
+        let files = try SourceFile.all(in: "Sources").filter { !Self.exemptFolders.contains(where: $0.path.hasPrefix) }
+        try #require(files.count > 500)
+        sources = files.map { file in
+            let lines = file.text.utf8.split(separator: UInt8(ascii: "\n"))
             let code = lines.filter { !$0.drop { $0 == UInt8(ascii: " ") }.starts(with: "//".utf8) }
-            return (path, String(decoding: Array(code.joined(separator: "\n".utf8)), as: UTF8.self))
+            return (file.path, String(decoding: Array(code.joined(separator: "\n".utf8)), as: UTF8.self))
         }
     }
 

@@ -14,7 +14,7 @@ program=$1
 kills=${2:-0}
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$here/parts/common.sh"
-. "$here/../../Sources/Practice/Engines/hosts.sh"
+. "$here/../../Sources/Services/Simulation/Demo/Scripts/hosts.sh"
 . "$here/parts/killed-run.sh"
 
 work=$lab/campaign

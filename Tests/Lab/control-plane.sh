@@ -67,7 +67,7 @@ read_arguments() {
 run() {
     read_arguments "$@"
     local isolation=(--net --pid --mount --fork --kill-child --mount-proc)
-    "$here/debian-packages.sh" etcd-server:etcd openssh-server:sshd openssh-client:ssh-keygen curl:curl jq:jq \
+    "$here/../../scripts/debian-packages.sh" etcd-server:etcd openssh-server:sshd openssh-client:ssh-keygen curl:curl jq:jq \
         openssl:openssl iproute2:ip util-linux:unshare python3:python3
     programs=$("$here/kubernetes-programs.sh" "$version")
     # sshd cannot switch users as root of a user namespace. So a non-root user keeps its ID, and gets capabilities.

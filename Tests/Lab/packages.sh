@@ -14,7 +14,7 @@ set -Eeuo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # Run this script again in new mount and PID namespaces, so that no process, mount or file outlives it.
 if [ $$ != 1 ]; then
-    "$here/debian-packages.sh" mmdebstrap util-linux:unshare rpm:rpmbuild jq
+    "$here/../../scripts/debian-packages.sh" mmdebstrap util-linux:unshare rpm:rpmbuild jq
     work=$(mktemp -d)
     trap 'kill -KILL %1 2>/dev/null || true; rmdir "$work"' EXIT
     unshare --mount --pid --mount-proc --fork --kill-child "$0" "$work" &

@@ -7,6 +7,6 @@ set -Eeuo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 [ "$(id -u)" = 0 ] || { echo "engines need root: run it with sudo" >&2; exit 1; }
-"$here/debian-packages.sh" docker.io iptables busybox-static:busybox openssh-server:sshd openssh-client:ssh-keygen \
+"$here/../../scripts/debian-packages.sh" docker.io iptables busybox-static:busybox openssh-server:sshd openssh-client:ssh-keygen \
     curl:curl jq:jq iproute2:ip util-linux:unshare
-exec "$here/../../Sources/Practice/Engines/swarm.sh" "$@"
+exec "$here/../../Sources/Services/Simulation/Demo/Scripts/swarm.sh" "$@"

@@ -12,7 +12,7 @@ if [ "$(stat --file-system --format %T .)" = overlayfs ]; then
   exit 1
 fi
 
-"$here/../debian-packages.sh" mmdebstrap apt-utils debian-archive-keyring iproute2 openssh-client procps util-linux
+"$here/../../../scripts/debian-packages.sh" mmdebstrap apt-utils debian-archive-keyring iproute2 openssh-client procps util-linux
 
 # Prints the address of the Debian mirror that this machine uses.
 debian_mirror() {

@@ -11,7 +11,7 @@ program=$(readlink -f "$1") project=$(readlink -f "$here/../../..") product=$lab
 recipe=$(cat "$program" "$project"/packaging/* "$here/product.sh" | sha256sum)
 if [ -e "$product/recipe" ] && [ "$(cat "$product/recipe")" = "$recipe" ]; then exit 0; fi
 
-"$here/../debian-packages.sh" binutils:strip jq:jq rpm:rpmbuild
+"$here/../../../scripts/debian-packages.sh" binutils:strip jq:jq rpm:rpmbuild
 [ -x "$project/.build/debug/generate-manual" ] || swift build --package-path "$project" --product generate-manual
 umask 022
 work=$(mktemp -d "$lab/work.XXXXXX")

@@ -1,8 +1,8 @@
 # Functions that the lab's scripts share. Source this file.
 # shellcheck shell=bash disable=SC2154 # The script that sources this file sets the variables.
 
-# shellcheck source=Sources/Practice/Engines/waiting.sh
-. "$here/../../Sources/Practice/Engines/waiting.sh"
+# shellcheck source=Sources/Services/Simulation/Demo/Scripts/waiting.sh
+. "$here/../../Sources/Services/Simulation/Demo/Scripts/waiting.sh"
 
 # api METHOD PATH [BODY-FILE [CONTENT-TYPE]]: sends one request to the API server as the administrator.
 api() {

@@ -1,8 +1,8 @@
 # Functions that set the availability of swarm nodes, and find what a run has left behind. Source this file.
 # shellcheck shell=bash disable=SC2154 # The script that sources this file sets the variables.
 
-# shellcheck source=Sources/Practice/Engines/hosts.sh
-. "$here/../../Sources/Practice/Engines/hosts.sh"
+# shellcheck source=Sources/Services/Simulation/Demo/Scripts/hosts.sh
+. "$here/../../Sources/Services/Simulation/Demo/Scripts/hosts.sh"
 
 availability() {
     local state=$1 name

@@ -1,0 +1,15 @@
+import BackendAPI
+import HTTP
+
+extension SwarmCluster: Backend {
+    package var system: String { "Docker Swarm" }
+    package var clusterName: String { "swarm" }
+    /// A manager marks a node as down after three missed heartbeats of 5 s (`--dispatcher-heartbeat`).
+    package var notReadyDelay: Duration { .seconds(20) }
+
+    package func identity() async throws -> String? { try await read("/swarm")?["ID"].text }
+
+    package func isReady() async throws -> Bool {
+        try await api.exchange(.GET, "/swarm", patience: .zero).isSuccess
+    }
+}

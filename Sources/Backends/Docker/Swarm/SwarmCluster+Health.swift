@@ -1,0 +1,18 @@
+package import BackendAPI
+import ClusterModel
+
+/// What a swarm tells of its own health.
+extension SwarmCluster: HealthSource {
+    package var health: (any HealthSource)? { self }
+
+    package func healthReport() async throws -> HealthReport {
+        let state = try await state()
+        let isTaken = try await lock().map { !$0.isExpired } ?? false
+        let cluster = SwarmReader(state).cluster()
+        var report = HealthReport(of: cluster)
+        // A service says it in one line for all its tasks.
+        report.pods = []
+        report.troubles = SwarmTroubles(state, nodes: cluster.nodes, isTaken: isTaken).all
+        return report
+    }
+}

@@ -1,0 +1,179 @@
+package import BackendAPI
+import ClusterModel
+import Foundation
+import HTTP
+package import Support
+import Synchronization
+
+/// A Docker Swarm, spoken to through any of its managers.
+///
+/// Swarm can empty a host only at once. This empties it service by service: see ``ServiceLoan`` for how.
+package final class SwarmCluster: Sendable {
+    let api: any SwarmAPI
+    let time: any Timepiece
+    /// Nil where only the managers can be reached.
+    let engines: (any HostEngines)?
+    package let lease: LeaseKeeper
+    /// What was seen last by whoever follows the swarm.
+    let sight = Mutex<Cluster?>(nil)
+    /// Services whose move had stopped when they were seen last, and who made no new try by themselves.
+    let stalled = Mutex<Set<String>>([])
+    /// Since when each host is about to be as it was before its service.
+    let settling = Mutex<[String: Instant]>([:])
+    /// By image: whether it has a health check.
+    let imageChecks = Mutex<[String: Bool]>([:])
+    /// Nobody has time any more to wait for tasks.
+    let isHurried = Atomic<Bool>(false)
+    /// When each service was last sent away, and from which host.
+    let sent = Mutex<[String: (host: String, at: Instant)]>([:])
+
+    /// Reaches a manager by the first way that leads to one.
+    ///
+    /// - Parameters:
+    ///   - hosts: the way to the engine of any host; nil where there is none.
+    ///   - passedOver: told why a manager was left for another one.
+    /// - Throws: `ControlError`, one line each.
+    package static func connect(
+        by routes: [any EngineRoute],
+        hosts: HostRoute? = nil,
+        time: any Timepiece,
+        passedOver: @escaping @Sendable (String) -> Void = { _ in }
+    ) async throws -> SwarmCluster {
+        let api = ManagerAPI(routes, time: time, passedOver: passedOver)
+        do {
+            // At the start a wrong name is likelier than an election.
+            _ = try await api.exchange(.GET, "/swarm", patience: .seconds(5))
+            return SwarmCluster(api, engines: hosts.map(RoutedEngines.init(route:)), time: time)
+        } catch {
+            await api.close()
+            throw error
+        }
+    }
+
+    init(_ api: any SwarmAPI, engines: (any HostEngines)? = nil, time: any Timepiece) {
+        self.api = api
+        self.engines = engines
+        self.time = time
+        lease = LeaseKeeper(time: time)
+    }
+
+    package func shutdown() async { await api.close() }
+}
+
+// MARK: - Reading
+
+extension SwarmCluster {
+    /// - Returns: nil where the swarm has no such object.
+    func read(_ path: String, patience: Duration = ManagerAPI.patience) async throws -> JSONValue? {
+        let answer = try await api.exchange(.GET, path, patience: patience)
+        if answer.status == 404 { return nil }
+        guard answer.isSuccess else { throw ControlError.unexpected("GET \(path): \(answer.message)") }
+        do { return try JSONValue(answer.body) } catch {
+            DebugLog.dropped(error)
+            throw ControlError.unexpected("GET \(path): the engine answered no JSON")
+        }
+    }
+
+    /// - Parameter filters: by the engine's own names.
+    func list(
+        _ path: String,
+        where filters: [String: [String]] = [:],
+        patience: Duration = ManagerAPI.patience
+    ) async throws -> [JSONValue] {
+        if filters.isEmpty { return try await read(path, patience: patience)?.elements ?? [] }
+        let text = try JSONValue.object(filters.mapValues { .array($0.map { .string($0) }) }).data
+        let query = String(decoding: text, as: UTF8.self).addingPercentEncoding(withAllowedCharacters: .alphanumerics)
+        return try await read("\(path)?filters=\(query ?? "")", patience: patience)?.elements ?? []
+    }
+
+    /// Everything that the picture is made of, within a few requests.
+    func state(patience: Duration = ManagerAPI.patience) async throws -> SwarmState {
+        async let hosts = list("/nodes", patience: patience)
+        async let services = list("/services", patience: patience)
+        async let swarm = read("/swarm", patience: patience)
+        let nodes = try await hosts.map { SwarmNode(json: $0) }
+        // Of the others a swarm keeps the last five of each place.
+        let wanted = SwarmTask.State.allCases.filter { $0 <= .complete }.map(\.rawValue)
+        var tasks = try await list("/tasks", where: ["desired-state": wanted], patience: patience)
+        let closed = nodes.filter { $0.availability != .active }.map(\.id)
+        if !closed.isEmpty { tasks += try await list("/tasks", where: ["node": closed], patience: patience) }
+        let latest = Dictionary(tasks.map { SwarmTask(json: $0) }.map { ($0.id, $0) }, uniquingKeysWith: { $1 })
+        return SwarmState(
+            nodes: nodes,
+            services: try await services.map { SwarmService(json: $0) },
+            tasks: latest.values.sorted { $0.id < $1.id },
+            swarm: try await swarm ?? .null
+        )
+    }
+
+    func host(named name: String) async throws -> SwarmNode? {
+        let nodes = try await list("/nodes").map { SwarmNode(json: $0) }
+        guard let id = HostNames(nodes).id(of: name) else { return nil }
+        return nodes.first { $0.id == id }
+    }
+
+    func tasks(on host: String) async throws -> [SwarmTask] {
+        try await list("/tasks", where: ["node": [host]]).map { SwarmTask(json: $0) }.filter {
+            $0.node == host && $0.isLive
+        }
+    }
+}
+
+// MARK: - Writing
+
+extension SwarmCluster {
+    /// Reads a host, and writes what `change` makes of its spec, again where somebody wrote in between.
+    ///
+    /// - Parameters:
+    ///   - patience: how long all managers may be silent.
+    ///   - change: nil leaves it as it is.
+    /// - Returns: false where there is no such host.
+    @discardableResult
+    func changeHost(
+        _ id: String,
+        patience: Duration = ManagerAPI.patience,
+        _ change: (SwarmNode) throws -> JSONValue?
+    ) async throws -> Bool {
+        try await persist {
+            guard let json = try await self.read("/nodes/\(id)", patience: patience) else { return false }
+            let host = SwarmNode(json: json)
+            guard let spec = try change(host) else { return true }
+            return try await self.write("/nodes/\(id)/update?version=\(host.version)", spec, patience)
+        }
+    }
+
+    /// The same for a service. What its object holds besides comes back to the engine as it was.
+    @discardableResult
+    func changeService(
+        _ id: String,
+        patience: Duration = ManagerAPI.patience,
+        _ change: (SwarmService) throws -> JSONValue?
+    ) async throws -> Bool {
+        try await persist {
+            guard let json = try await self.read("/services/\(id)", patience: patience) else { return false }
+            let service = SwarmService(json: json)
+            guard let spec = try change(service) else { return true }
+            return try await self.write("/services/\(id)/update?version=\(service.version)", spec, patience)
+        }
+    }
+
+    func persist<Value>(_ body: () async throws -> Value) async throws -> Value {
+        for attempt in 1...30 {
+            do { return try await body() } catch let conflict as Conflict {
+                DebugLog.retry("docker", attempt: attempt, error: conflict)
+            }
+        }
+        throw ControlError.unreachable("the swarm changes faster than it can be written to")
+    }
+
+    /// - Returns: false where what is to be changed is gone.
+    /// - Throws: `Conflict`, `ControlError`.
+    private func write(_ path: String, _ spec: JSONValue, _ patience: Duration) async throws -> Bool {
+        try await lease.require(in: ConfigLease(cluster: self, patience: patience))
+        let answer = try await api.exchange(.POST, path, try spec.data, patience: patience)
+        if answer.isConflict { throw Conflict() }
+        if answer.status == 404 { return false }
+        guard answer.isSuccess else { throw ControlError.unexpected("the swarm refuses a change: \(answer.message)") }
+        return true
+    }
+}

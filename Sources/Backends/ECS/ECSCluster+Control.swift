@@ -1,0 +1,149 @@
+package import BackendAPI
+package import ClusterModel
+import Support
+import Synchronization
+
+extension ECSCluster: Backend {
+    package var system: String { "AWS ECS" }
+    package var clusterName: String { name.split(separator: "/").last.map(String.init) ?? name }
+    /// Evenkeel reads `agentConnected` every 5 s. AWS states no limit for how late it notices a lost agent.
+    package var notReadyDelay: Duration { .seconds(10) }
+
+    package var cordonObjection: String? {
+        "ECS places tasks on a host until it drains it: use `evenkeel drain`, which empties the host and keeps it closed"
+    }
+
+    package func identity() async throws -> String? { try await describe().clusterArn }
+    package func isReady() async throws -> Bool { try await describe().status == "ACTIVE" }
+
+    // MARK: Following
+
+    package func snapshot() async throws -> Cluster { ECSReader(state: try await state()).cluster() }
+
+    /// ECS sends its events to queues inside AWS only, so it is asked again and again.
+    package func observe() -> AsyncThrowingStream<ClusterObservation, any Error> {
+        let polling = Polling(every: .seconds(5), time: time)
+        return AsyncThrowingStream { try await polling.next { try await self.snapshot() } }
+    }
+
+    // MARK: Out and back
+
+    package func cordon(node: String, owner: String) async throws -> CordonOutcome {
+        guard let host = try await instance(node) else { return .gone }
+        if host.owner != owner, host.isDraining || host.owner != nil { return .foreign(owner: host.owner) }
+        _ = returned.withLock { $0.remove(node) }
+        if host.owner == owner { return .alreadyOurs }
+        try await requireLease()
+        try await put(owner, on: host)
+        return .cordoned
+    }
+
+    package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
+        guard let host = try await instance(node), host.isDraining || host.owner != nil else { return .nothingToDo }
+        if host.owner != owner { return .foreign(owner: host.owner) }
+        try await requireLease()
+        // First: an eviction elsewhere would drain the host again while its note is there.
+        _ = returned.withLock { $0.insert(node) }
+        if host.isDraining { try await set("ACTIVE", on: [host]) }
+        // Last: a run that dies before finds the host by it.
+        if host.owner != nil { try await put(nil, on: host) }
+        return .uncordoned
+    }
+
+    /// ECS lets the tasks of services go by itself, as soon as their host is draining.
+    package func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
+        guard let task = try await tasks([uid]).first, !task.isStopped else { return .gone }
+        if task.isStopping { return .admitted }
+        let hosts = try await instances()
+        guard let host = hosts.first(where: { $0.containerInstanceArn == task.containerInstanceArn }),
+            host.isDraining || host.owner != nil
+        else { return .denied(message: "the host of \(pod.name) is not in maintenance") }
+        try await drain(hosts.filter { $0.name == host.name || leavesWithRun($0) })
+        if task.service == nil {
+            return .denied(message: "\(pod.name) belongs to no service: ECS leaves it where it is until it ends")
+        }
+        return .admitted
+    }
+
+    /// For tasks without a service, which nobody starts again.
+    package func delete(pod: PodID, uid: String) async throws -> EvictionOutcome {
+        guard let task = try await tasks([uid]).first, !task.isStopped else { return .gone }
+        if task.isStopping { return .admitted }
+        try await requireLease()
+        try await api.tell(
+            "StopTask",
+            question { ($0.task, $0.reason) = (uid, "evenkeel: its host is in maintenance") }
+        )
+        return .admitted
+    }
+
+    /// Tasks that run on each host go last, once all others have.
+    package func vacate(node: String, owner: String) async throws {
+        guard let host = try await instance(node), host.owner == owner else { return }
+        try await drain([host])
+        let end = time.now + .seconds(120)
+        while time.now < end, try await !liveTasks(on: host.containerInstanceArn).isEmpty {
+            try await time.sleep(until: time.now + .seconds(5))
+        }
+    }
+
+    /// What the services of tasks that are still there have said of late.
+    package func delays(on node: String) async throws -> [String] {
+        guard let host = try await instance(node) else { return [] }
+        let names = Set(try await liveTasks(on: host.containerInstanceArn).compactMap(\.service)).sorted()
+        let since = Double(time.now.milliseconds) / 1000 - 900
+        return try await services(names).compactMap { service in
+            let trouble = service.events?.first { event in
+                (event.createdAt ?? 0) > since && event.message.contains("unable")
+            }
+            return trouble.map { "\(service.serviceName): \($0.message)" }
+        }
+    }
+
+    // MARK: Hosts
+
+    private func instance(_ name: String) async throws -> ContainerInstance? {
+        try await instances().first { $0.name == name }
+    }
+
+    /// All hosts of the run that has the cluster leave at once, also after a resume. Others, such as those that a person has
+    /// cordoned, wait until somebody drains them.
+    private func leavesWithRun(_ host: ContainerInstance) -> Bool {
+        guard let owner = host.owner, let holder = lease.fence.holder else { return false }
+        let isOurs = holder == owner || holder.hasPrefix("\(owner) ")
+        return isOurs && !returned.withLock { $0.contains(host.name) }
+    }
+
+    private func drain(_ hosts: [ContainerInstance]) async throws {
+        let open = hosts.filter { $0.status == "ACTIVE" }
+        if open.isEmpty { return }
+        try await requireLease()
+        for start in stride(from: 0, to: open.count, by: 10) {
+            try await set("DRAINING", on: Array(open[start..<min(start + 10, open.count)]))
+        }
+    }
+
+    /// - Parameter hosts: ten at most.
+    private func set(_ status: String, on hosts: [ContainerInstance]) async throws {
+        struct Answer: Decodable { var failures: [ECSFailure]? }
+        let question = question { ($0.containerInstances, $0.status) = (hosts.map(\.containerInstanceArn), status) }
+        let answer: Answer = try await api.call("UpdateContainerInstancesState", question)
+        // A host that is gone by now is seen as such at the next look.
+        guard let failure = answer.failures?.first(where: { !$0.isMissing }) else { return }
+        throw ControlError.unexpected("AWS does not set a host to \(status): \(failure.words)")
+    }
+
+    /// - Parameter owner: nil takes the note away.
+    private func put(_ owner: String?, on host: ContainerInstance) async throws {
+        // With the whole ARN the kind of target is known.
+        let attribute = ECSAttribute(
+            name: ContainerInstance.ownerAttribute,
+            value: owner,
+            targetId: host.containerInstanceArn
+        )
+        try await api.tell(
+            owner == nil ? "DeleteAttributes" : "PutAttributes",
+            question { $0.attributes = [attribute] }
+        )
+    }
+}

@@ -1,0 +1,68 @@
+package import BackendAPI
+import ClusterModel
+
+extension ECSCluster: LeasingBackend {
+    package var leaseStore: any LeaseStore { TagLease(cluster: self) }
+}
+
+/// The cluster's lease: a tag on it that names the holder, two times and a duration.
+private struct TagLease: LeaseStore {
+    private static let tag = "evenkeel-lease"
+
+    let cluster: ECSCluster
+    /// AWS writes whatever comes last.
+    let secondLook: Duration? = .seconds(2)
+
+    /// - Returns: the cluster's ARN beside the terms.
+    func read() async throws -> (terms: LeaseTerms?, stored: String) {
+        let seen = try await cluster.describe()
+        let parts = seen.tags?.first { $0.key == Self.tag }?.value?.split(separator: " ").map(String.init) ?? []
+        guard parts.count == 4, let acquired = Instant(text: parts[1]), let renewed = Instant(text: parts[2]),
+            let seconds = Int(parts[3])
+        else { return (nil, seen.clusterArn) }
+        let holder = Self.plain(parts[0])
+        return (
+            LeaseTerms(holder: holder, acquired: acquired, renewed: renewed, duration: .seconds(seconds)),
+            seen.clusterArn
+        )
+    }
+
+    func write(_ terms: LeaseTerms, over arn: String) async throws {
+        let times = [terms.acquired, terms.renewed].compactMap { $0?.description }
+        let words = [Self.allowed(terms.holder)] + times + ["\(terms.duration.components.seconds)"]
+        let tag = ECSTag(key: Self.tag, value: words.joined(separator: " "))
+        try await cluster.api.tell("TagResource", ECSQuestion(resourceArn: arn, tags: [tag]))
+    }
+
+    func clear(_ arn: String) async throws {
+        try await cluster.api.tell("UntagResource", ECSQuestion(resourceArn: arn, tagKeys: [Self.tag]))
+    }
+
+    /// Each request is repeated by itself, and no write fails for a conflict.
+    func retrying<Value>(_ body: () async throws -> Value) async throws -> Value { try await body() }
+
+    /// A tag takes letters, digits, spaces and `_.:/=+-@` only.
+    /// Other characters are written as `=` and their number in two hexadecimal digits for each byte.
+    private static func allowed(_ text: String) -> String {
+        text.utf8.map { byte in
+            let character = Character(UnicodeScalar(byte))
+            let isFree = byte < 128 && (character.isLetter || character.isNumber || "_.:/+-@".contains(character))
+            return isFree ? String(character) : "=" + (byte < 16 ? "0" : "") + String(byte, radix: 16)
+        }
+        .joined()
+    }
+
+    private static func plain(_ text: String) -> String {
+        var bytes: [UInt8] = []
+        var rest = Array(text.utf8)[...]
+        while let byte = rest.popFirst() {
+            if byte == UInt8(ascii: "="), let code = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16) {
+                bytes.append(code)
+                rest = rest.dropFirst(2)
+            } else {
+                bytes.append(byte)
+            }
+        }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+}

@@ -1,0 +1,184 @@
+package import BackendAPI
+package import Support
+import Synchronization
+
+/// A cluster of AWS ECS with hosts of its own, in AWS or outside it (ECS Anywhere).
+///
+/// ECS moves the tasks itself once a host is draining, by the limits of each service. A host drains as soon as the first task
+/// is asked to leave: until then all hosts that leave with it can be noted, so that no task moves twice.
+package final class ECSCluster: Sendable {
+    let api: ECSAPI
+    let name: String
+    let time: any Timepiece
+    package let lease: LeaseKeeper
+    /// Hosts that this process gives back, whose note may still be there.
+    let returned = Mutex<Set<String>>([])
+    private let definitions = Mutex<[String: TaskDefinition]>([:])
+    private let interfacesSeen = Mutex<[String: Int64]>([:])
+
+    /// - Parameter name: the cluster's name or its ARN.
+    /// - Throws: `ControlError`, one line each, also where the cluster has no hosts of its own.
+    package static func connect(to name: String, by api: ECSAPI, time: some Timepiece) async throws -> ECSCluster {
+        let cluster = ECSCluster(api, name, time)
+        if try await cluster.arns("ListContainerInstances").isEmpty {
+            _ = try await cluster.describe()
+            throw ControlError.refused(
+                "the ECS cluster \(name) has no hosts of its own: those of Fargate are maintained by AWS"
+            )
+        }
+        return cluster
+    }
+
+    private init(_ api: ECSAPI, _ name: String, _ time: some Timepiece) {
+        (self.api, self.name, self.time, lease) = (api, name, time, LeaseKeeper(time: time))
+    }
+
+    package func shutdown() async {}
+
+    // MARK: Reading
+
+    /// A question about this cluster.
+    func question(_ change: (inout ECSQuestion) -> Void = { _ in }) -> ECSQuestion {
+        var question = ECSQuestion(cluster: name)
+        change(&question)
+        return question
+    }
+
+    func describe() async throws -> ECSClusterObject {
+        struct Answer: Decodable { var clusters: [ECSClusterObject]? }
+        let question = ECSQuestion(clusters: [name], include: ["TAGS"])
+        let answer: Answer = try await api.call("DescribeClusters", question)
+        guard let cluster = answer.clusters?.first, cluster.status != "INACTIVE" else {
+            throw ControlError.refused("there is no ECS cluster \(name): are ecs.cluster and ecs.region right?")
+        }
+        return cluster
+    }
+
+    /// All pages of a list.
+    func arns(_ operation: String, _ change: (inout ECSQuestion) -> Void = { _ in }) async throws -> [String] {
+        struct Page: Decodable {
+            var containerInstanceArns: [String]?
+            var taskArns: [String]?
+            var serviceArns: [String]?
+            var nextToken: String?
+        }
+        var question = question(change)
+        question.maxResults = 100
+        var arns: [String] = []
+        while true {
+            let page: Page = try await api.call(operation, question)
+            arns += page.containerInstanceArns ?? page.taskArns ?? page.serviceArns ?? []
+            guard let next = page.nextToken, !next.isEmpty else { return arns }
+            question.nextToken = next
+        }
+    }
+
+    func instances() async throws -> [ContainerInstance] {
+        // A machine whose agent has lost its data is registered once more, and its old registration stays without an agent.
+        let hosts = Dictionary(
+            try await registrations().map { ($0.name, $0) },
+            uniquingKeysWith: { $0.liveliness < $1.liveliness ? $1 : $0 }
+        )
+        return hosts.values.sorted { $0.name < $1.name }
+    }
+
+    private func registrations() async throws -> [ContainerInstance] {
+        struct Answer: Decodable { var containerInstances: [ContainerInstance]? }
+        return try await inParts(try await arns("ListContainerInstances"), of: 100) { arns in
+            let question = self.question { $0.containerInstances = arns }
+            let answer: Answer = try await self.api.call("DescribeContainerInstances", question)
+            return answer.containerInstances ?? []
+        }
+        .filter { $0.status != "INACTIVE" }
+    }
+
+    func tasks(_ arns: [String]) async throws -> [ECSTask] {
+        struct Answer: Decodable { var tasks: [ECSTask]? }
+        return try await inParts(arns, of: 100) { arns in
+            let answer: Answer = try await self.api.call("DescribeTasks", self.question { $0.tasks = arns })
+            return answer.tasks ?? []
+        }
+    }
+
+    /// Those that run, and those that were told to stop and have not yet.
+    func liveTasks(on instance: String? = nil) async throws -> [ECSTask] {
+        func list(_ status: String) async throws -> [String] {
+            try await arns("ListTasks") { ($0.containerInstance, $0.desiredStatus) = (instance, status) }
+        }
+        let found = Set(try await list("RUNNING") + list("STOPPED")).sorted()
+        return try await tasks(found).filter { !$0.isStopped }
+    }
+
+    func services(_ names: [String]) async throws -> [ECSService] {
+        struct Answer: Decodable { var services: [ECSService]? }
+        return try await inParts(names, of: 10) { names in
+            let answer: Answer = try await self.api.call("DescribeServices", self.question { $0.services = names })
+            return answer.services ?? []
+        }
+    }
+
+    func state() async throws -> ECSState {
+        async let cluster = describe()
+        async let instances = instances()
+        async let tasks = liveTasks()
+        let services = try await services(try await arns("ListServices"))
+        let wanted = Set(try await tasks.map(\.taskDefinitionArn) + services.compactMap(\.taskDefinition))
+        let providers = await providers(Set(try await instances.compactMap(\.capacityProviderName)))
+        var state = ECSState(
+            cluster: try await cluster,
+            instances: try await instances,
+            tasks: try await tasks,
+            services: services,
+            definitions: try await definitions(wanted),
+            managedProviders: Set(providers.filter { $0.managedInstancesProvider != nil }.map(\.name)),
+            scalingProviders: Set(providers.filter(\.scales).map(\.name))
+        )
+        let inUse = state.interfacesInUse
+        // A host that has just come back runs none, and takes as many as before.
+        state.interfacesSeen = interfacesSeen.withLock { seen in
+            seen.merge(inUse, uniquingKeysWith: max)
+            return seen
+        }
+        return state
+    }
+
+    private func definitions(_ arns: Set<String>) async throws -> [String: TaskDefinition] {
+        struct Answer: Decodable { var taskDefinition: TaskDefinition }
+        let known = definitions.withLock { $0 }
+        for arn in arns.subtracting(known.keys).sorted() {
+            let answer: Answer = try await api.call("DescribeTaskDefinition", ECSQuestion(taskDefinition: arn))
+            definitions.withLock { $0[arn] = answer.taskDefinition }
+        }
+        return definitions.withLock { $0 }
+    }
+
+    /// Who may not ask for them is told of none.
+    ///
+    /// An answer has ten at most. Those of Managed Instances belong to one cluster, by whose name they are found
+    /// (docs.aws.amazon.com, API_DescribeCapacityProviders).
+    private func providers(_ names: Set<String>) async -> [CapacityProvider] {
+        struct Answer: Decodable { var capacityProviders: [CapacityProvider]? }
+        let cluster = name.split(separator: "/").last.map(String.init)
+        let found = await tryOrLog {
+            try await inParts(names.sorted(), of: 10) { names in
+                let question = ECSQuestion(cluster: cluster, capacityProviders: names)
+                let answer: Answer = try await self.api.call("DescribeCapacityProviders", question)
+                return answer.capacityProviders ?? []
+            }
+        }
+        return found ?? []
+    }
+
+    /// AWS takes so many at once.
+    private func inParts<Value>(
+        _ names: [String],
+        of size: Int,
+        _ body: ([String]) async throws -> [Value]
+    ) async throws -> [Value] {
+        var values: [Value] = []
+        for start in stride(from: 0, to: names.count, by: size) {
+            values += try await body(Array(names[start..<min(start + size, names.count)]))
+        }
+        return values
+    }
+}

@@ -1,0 +1,80 @@
+import BackendAPI
+import Foundation
+
+/// What AWS's own tools keep in `~/.aws`: keys and places under the names of profiles.
+package struct AWSProfile: Hashable, Sendable {
+    package let name: String
+    private let values: [String: String]
+
+    package subscript(key: String) -> String? { values[key] }
+    /// Nil where neither file has such a profile.
+    package init?(_ name: String, environment: [String: String], home: String) {
+        let config = Self.text(of: environment["AWS_CONFIG_FILE"] ?? "\(home)/.aws/config")
+        let keys = Self.text(of: environment["AWS_SHARED_CREDENTIALS_FILE"] ?? "\(home)/.aws/credentials")
+        self.init(name, config: config, credentials: keys)
+    }
+
+    /// The profile that counts: that of the settings, else the environment's, else `default`.
+    ///
+    /// As with AWS's own tool, one that is named must exist: the next source of credentials may belong to another account.
+    ///
+    /// - Throws: `ControlError.refused`.
+    package static func chosen(
+        _ name: String?,
+        environment: [String: String],
+        home: String
+    ) throws -> AWSProfile? {
+        let variable = ["AWS_PROFILE", "AWS_DEFAULT_PROFILE"].first { environment[$0]?.isEmpty == false }
+        let named = name ?? variable.flatMap { environment[$0] }
+        if let profile = AWSProfile(named ?? "default", environment: environment, home: home) { return profile }
+        // Keys in the environment go before its profile.
+        guard let named, name != nil || environment["AWS_ACCESS_KEY_ID"] == nil else { return nil }
+        throw ControlError.refused(
+            "\(name == nil ? variable ?? "" : "ecs.profile"): there is no profile \(named) in ~/.aws: "
+                + "`aws configure list-profiles` names them"
+        )
+    }
+
+    /// - Parameters:
+    ///   - config: has `[profile NAME]`, and `[default]`.
+    ///   - credentials: has `[NAME]`; its values go first.
+    package init?(_ name: String, config: String, credentials: String) {
+        let described = Self.section(
+            name == "default" ? ["default", "profile default"] : ["profile \(name)"],
+            of: config
+        )
+        let keys = Self.section([name], of: credentials)
+        if described == nil, keys == nil { return nil }
+        self.name = name
+        values = (described ?? [:]).merging(keys ?? [:]) { $1 }
+    }
+
+    private static func text(of path: String) -> String {
+        FileManager.default.contents(atPath: path).map { String(decoding: $0, as: UTF8.self) } ?? ""
+    }
+
+    private static func section(_ names: [String], of text: String) -> [String: String]? {
+        var found: [String: String]?
+        var isInside = false
+        for line in text.split(whereSeparator: \.isNewline) {
+            let plain = line.trimmingCharacters(in: .whitespaces)
+            if plain.hasPrefix("[") {
+                let title = plain.dropFirst().prefix { $0 != "]" }.split(separator: " ").joined(separator: " ")
+                isInside = names.contains(title)
+                if isInside { found = found ?? [:] }
+                // A line that is set in belongs to the value above it.
+            } else if isInside, !plain.hasPrefix("#"), !plain.hasPrefix(";"), line.first?.isWhitespace == false {
+                let parts = plain.split(separator: "=", maxSplits: 1).map { $0.trimmingCharacters(in: .whitespaces) }
+                if parts.count == 2 { found?[parts[0]] = parts[1] }
+            }
+        }
+        return found
+    }
+
+    /// Its keys come from another place than these files.
+    var needsLogin: Bool {
+        ["role_arn", "sso_session", "sso_start_url", "login_session", "web_identity_token_file"].contains {
+            values[$0] != nil
+        }
+    }
+}

@@ -1,0 +1,38 @@
+/// Which of the APIs that only some clusters have this server serves. Every user may ask that.
+extension KubernetesClient {
+    /// The kinds of Dynamic Resource Allocation, each in its newest version; none before Kubernetes 1.32.
+    func deviceKinds() async throws -> [WatchedKind] {
+        let served = try await discover("resource.k8s.io", list: "versions", field: "groupVersion")
+        func versions(_ known: String...) -> [String] { known.map { "resource.k8s.io/\($0)" }.filter(served.contains) }
+        guard let newest = versions("v1", "v1beta2", "v1beta1").first else { return [] }
+        // The rules became stable later than the other kinds, so they may have an older version.
+        for version in versions("v1", "v1beta2", "v1alpha3") {
+            let rules = WatchedKind.deviceTaintRules(version)
+            if try await serves(rules) { return WatchedKind.devices(newest) + [rules] }
+        }
+        return WatchedKind.devices(newest)
+    }
+
+    func serves(_ kind: WatchedKind) async throws -> Bool {
+        try await discover(kind.type.apiVersion, list: "resources", field: "name").contains(kind.plural)
+    }
+
+    /// One field of each entry of a discovery document; empty where the server has no such document.
+    private func discover(_ api: String, list: String, field: String) async throws -> [String] {
+        let request = APITransport.Request(path: "/apis/\(api)", purpose: "get /apis/\(api)")
+        return try await persistence.run { () -> [String] in
+            let answer = try await self.transport.exchange(request)
+            // A server without the group answers with a page that is no Status.
+            if [403, 404].contains(answer.status) { return [] }
+            guard answer.isSuccess else { throw APIStatus(answer).setback(request, at: self.transport.server) }
+            return try answer.read(for: request, at: self.transport.server) { cursor in
+                var found: [String] = []
+                try cursor.object { cursor, key in
+                    guard key.is(list) else { return try cursor.skip() }
+                    found = try cursor.list { try $0.map()[field] ?? "" }
+                }
+                return found
+            }
+        }
+    }
+}

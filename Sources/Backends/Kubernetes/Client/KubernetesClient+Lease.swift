@@ -1,0 +1,53 @@
+package import BackendAPI
+import ClusterModel
+import HTTP
+
+extension KubernetesClient: LeasingBackend {
+    /// How old a proof of the lease may be that a write relies on. With the time limit of a request it stays below a lease's life.
+    static let leaseFreshness: Duration = .seconds(5)
+
+    package var leaseStore: any LeaseStore { CoordinationLease(client: self) }
+}
+
+/// The cluster's lease: `kube-system/evenkeel`.
+private struct CoordinationLease: LeaseStore {
+    private static let collection = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
+    private static let path = collection + "/evenkeel"
+
+    let client: KubernetesClient
+
+    var sharedTime: Instant? { client.transport.serverTime }
+
+    func read() async throws -> (terms: LeaseTerms?, stored: Lease) {
+        let purpose = "get leases in namespace kube-system"
+        let request = APITransport.Request(path: Self.path, purpose: purpose, isUrgent: true)
+        let lease = try await client.existing(request) { try Lease(json: &$0) }
+        return (lease?.terms, lease ?? Lease())
+    }
+
+    func write(_ terms: LeaseTerms, over stored: Lease) async throws {
+        var lease = stored
+        lease.terms = terms
+        let isNew = stored.resourceVersion.isEmpty
+        if !isNew, !terms.holder.isEmpty, terms.holder != stored.terms.holder { lease.transitions += 1 }
+        try await client.write(
+            APITransport.Request(
+                method: isNew ? .POST : .PUT,
+                path: isNew ? Self.collection : Self.path,
+                purpose: "\(isNew ? "create" : "update") leases in namespace kube-system",
+                json: lease.json,
+                isUrgent: true
+            )
+        )
+    }
+
+    func clear(_ stored: Lease) async throws {
+        // A duration of nothing is refused.
+        let nobody = LeaseTerms(holder: "", acquired: stored.terms.acquired, renewed: sharedTime, duration: .seconds(1))
+        try await write(nobody, over: stored)
+    }
+
+    func retrying<Value>(_ body: () async throws -> Value) async throws -> Value {
+        try await client.longPersistence.run(body)
+    }
+}

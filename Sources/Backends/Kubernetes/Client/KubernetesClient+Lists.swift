@@ -1,0 +1,163 @@
+package import BackendAPI
+package import ClusterModel
+import Foundation
+import Support
+import Synchronization
+
+/// The picture that all lists give, and how each watch goes on from it.
+struct Listing: Sendable {
+    var cluster: Cluster
+    var tracer: Tracer
+    /// Resource versions of the kinds that can be watched.
+    var versions: [WatchedKind: String]
+}
+
+/// One list, read to its end.
+struct ListedKind: Sendable {
+    var collector = ObjectCollector()
+    /// Nil where the kind cannot be listed.
+    var version: String?
+}
+
+extension KubernetesClient {
+    package func snapshot() async throws -> Cluster {
+        try await listEverything().cluster
+    }
+
+    func listEverything() async throws -> Listing {
+        let (all, versions) = try await gatherEverything()
+        let tracer = Tracer(all, fence: lease.fence)
+        let cluster = all.cluster()
+        starters.withLock { $0 = Set(cluster.pods.lazy.filter(\.startsFirst).compactMap(\.workload)) }
+        return Listing(cluster: cluster, tracer: tracer, versions: versions)
+    }
+
+    /// Lists every kind, all at the same time: one page is read while others travel.
+    fileprivate func gatherEverything(
+        keepsObjects: Bool = false
+    ) async throws -> (ObjectCollector, [WatchedKind: String]) {
+        let kinds = WatchedKind.all(policyVersion: policyVersion) + (try await deviceKinds())
+        return try await withThrowingTaskGroup(of: (WatchedKind, ListedKind).self) { group in
+            for kind in kinds {
+                group.addTask { (kind, try await self.list(kind, self.persistence, keepsObjects: keepsObjects)) }
+            }
+            var all = ObjectCollector(keepsObjects: keepsObjects)
+            all.owners.startsFirst = startsFirst
+            all.server = try await Self.serverVersion(requester)
+            var versions: [WatchedKind: String] = [:]
+            for try await (kind, listed) in group {
+                all.merge(listed.collector)
+                versions[kind] = kind.isHint ? nil : listed.version
+            }
+            if !all.devices.areClaimed {
+                all.notes.subtract(kinds.filter(\.isOfDevices).map { .notPermitted(kind: $0.plural) })
+            }
+            return (all, versions)
+        }
+    }
+
+    /// A list whose later pages the server has forgotten is begun anew: going on would mix two moments.
+    func list(
+        _ kind: WatchedKind,
+        _ persistence: Persistence,
+        keepsObjects: Bool = false
+    ) async throws -> ListedKind {
+        for attempt in 1...3 {
+            if let listing = try await listOnce(kind, persistence, keepsObjects) { return listing }
+            DebugLog.retry("list", attempt: attempt, reason: "the continue token expired", ["kind": kind.plural])
+        }
+        let server = transport.server
+        throw ControlError.unreachable(
+            "\(server): its list of \(kind.plural) was out of date before it was read, three times"
+        )
+    }
+
+    /// Nil where a later page was too old.
+    private func listOnce(
+        _ kind: WatchedKind,
+        _ persistence: Persistence,
+        _ keepsObjects: Bool
+    ) async throws -> ListedKind? {
+        var listed = ListedKind(collector: ObjectCollector(keepsObjects: keepsObjects))
+        var token: String? = ""
+        while let next = token {
+            switch try await page(of: kind, continuing: next, persistence, keepsObjects) {
+            case .expired: return nil
+            case .leftOut(let note):
+                var nothing = ListedKind()
+                if try await matters(note, about: kind) { nothing.collector.notes.insert(note) }
+                return nothing
+            case .page(let collector, let version, let next):
+                listed.collector.merge(collector)
+                listed.version = version
+                token = next
+            }
+        }
+        listed.collector.kinds.insert(kind.type.kind)
+        return listed
+    }
+
+    /// A server refuses a user without the right before it looks whether it has the API at all.
+    private func matters(_ note: SourceNote, about kind: WatchedKind) async throws -> Bool {
+        guard case .notPermitted = note else { return !kind.isHint }
+        return kind.mayBeAbsent ? try await serves(kind) : true
+    }
+
+    private enum Page {
+        case page(ObjectCollector, version: String, next: String?)
+        case expired
+        case leftOut(SourceNote)
+    }
+
+    private func page(
+        of kind: WatchedKind,
+        continuing token: String,
+        _ persistence: Persistence,
+        _ keepsObjects: Bool
+    ) async throws -> Page {
+        let escaped = token.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
+        let more = token.isEmpty ? "" : "&continue=\(escaped)"
+        var request = APITransport.Request(path: "\(kind.path)?limit=500\(more)", purpose: "list \(kind.plural)")
+        request.takesGzip = true
+        return try await persistence.run {
+            // If it fails for whatever reason, compression is the first thing to do without.
+            defer { request.takesGzip = false }
+            let answer = try await self.transport.exchange(request)
+            switch answer.status {
+            case 410: return .expired
+            case 403 where kind.isOptional: return .leftOut(.notPermitted(kind: kind.plural))
+            case 404 where kind.isOptional: return .leftOut(.notServed(kind: kind.plural))
+            default: break
+            }
+            guard answer.isSuccess else { throw APIStatus(answer).setback(request, at: self.transport.server) }
+            return try answer.read(for: request, at: self.transport.server) {
+                try Self.page(of: kind.type, &$0, ObjectCollector(keepsObjects: keepsObjects))
+            }
+        }
+    }
+
+    private static func page(
+        of type: ObjectType,
+        _ cursor: inout JSONCursor,
+        _ collector: ObjectCollector
+    ) throws -> Page {
+        var collector = collector
+        let shared = SharedParts()
+        var metadata: [String: String] = [:]
+        try cursor.object { cursor, key in
+            switch key {
+            case "metadata": metadata = try cursor.map()
+            case "items": try cursor.array { try collector.read(type, &$0, shared) }
+            default: try cursor.skip()
+            }
+        }
+        let next = metadata["continue"].flatMap { $0.isEmpty ? nil : $0 }
+        return .page(collector, version: metadata["resourceVersion"] ?? "", next: next)
+    }
+}
+
+extension KubernetesClient: SnapshotSource {
+    package func portableSnapshot() async throws -> any PortableSnapshot {
+        TakenSnapshot(try await gatherEverything(keepsObjects: true).0)
+    }
+}

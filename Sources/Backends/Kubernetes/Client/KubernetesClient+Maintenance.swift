@@ -1,0 +1,31 @@
+package import BackendAPI
+import Support
+
+/// The records of `evenkeel maintain`: one key each in the ConfigMap `kube-system/evenkeel-maintenance`.
+extension KubernetesClient: MaintenanceRecordStore {
+    private static let recordsName = "evenkeel-maintenance"
+    /// Windows and dead machines are looked after side by side, so a write may meet that of the other key.
+    private static let maxConflicts = 5
+
+    package var maintenanceRecords: (any MaintenanceRecordStore)? { self }
+
+    package func maintenanceRecord(named name: String) async throws -> String? {
+        try await persistence.run { try await self.storedMap(Self.recordsName)?.data[name] }
+    }
+
+    package func storeMaintenanceRecord(_ text: String, named name: String) async throws {
+        for attempt in 1...Self.maxConflicts {
+            let isStored = try await persistence.run {
+                var map = try await self.storedMap(Self.recordsName) ?? StoredMap(name: Self.recordsName)
+                map.data[name] = text
+                let answer = try await self.transport.exchange(map.request)
+                let status = APIStatus(answer)
+                if answer.isSuccess || status.code == 409 { return answer.isSuccess }
+                throw status.setback(map.request, at: self.transport.server)
+            }
+            if isStored { return }
+            DebugLog.retry("store-maintenance-record", attempt: attempt, reason: "write conflict")
+        }
+        throw ControlError.refused("configmap kube-system/\(Self.recordsName) changes faster than it can be written")
+    }
+}

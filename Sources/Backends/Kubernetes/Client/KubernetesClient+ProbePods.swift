@@ -1,0 +1,103 @@
+package import BackendAPI
+package import ClusterModel
+import HTTP
+
+extension KubernetesClient: ProbePodControl {
+    package func createProbePod(on node: String) async throws -> ProbePodCreation {
+        do {
+            return try await persistence.run {
+                let image = ProbePod.image(among: try await self.imageNames(on: node))
+                let manifest = ProbePod.manifest(on: node, image: image)
+                for namespace in [ProbePod.namespaces.own, ProbePod.namespaces.fallback] {
+                    let pod = PodID(namespace: namespace, name: ProbePod.name(for: node))
+                    if let outcome = try await self.create(pod, manifest) { return outcome }
+                }
+                return .refused(reason: "the namespace \(ProbePod.namespaces.own) is missing: apply docs/rbac.yaml")
+            }
+        } catch let error as ControlError {
+            if case .unreachable = error { throw error }
+            return .refused(reason: "\(error)")
+        }
+    }
+
+    package func status(ofProbePod pod: PodID, explain: Bool) async throws -> ProbePodStatus {
+        let request = APITransport.Request(path: Self.path(of: pod), purpose: "get pods in namespace \(pod.namespace)")
+        let state = try await persistence.run { try await self.existing(request) { try ProbePodState(json: &$0) } }
+        guard let state else { return .removed(reason: "the probe pod \(pod) was deleted") }
+        guard explain, case .waiting(let reason) = state.status else { return state.status }
+        do {
+            return .waiting(reason: try await sandboxError(of: pod, uid: state.uid) ?? reason)
+        } catch let error as ControlError {
+            return .waiting(reason: "\(reason) (its events cannot be read: \(error))")
+        }
+    }
+
+    package func deleteProbePod(_ pod: PodID) async throws {
+        try await persistence.run { try await self.deleteOnce(pod) }
+    }
+
+    /// - Returns: nil if the namespace does not exist.
+    private func create(_ pod: PodID, _ manifest: String) async throws -> ProbePodCreation? {
+        let request = APITransport.Request(
+            method: .POST,
+            path: "/api/v1/namespaces/\(pod.namespace)/pods",
+            purpose: "create pods in namespace \(pod.namespace)",
+            json: manifest
+        )
+        try await requireLease()
+        let answer = try await transport.exchange(request)
+        if answer.isSuccess { return .created(pod) }
+        let status = APIStatus(answer)
+        let setback = status.setback(request, at: transport.server)
+        switch status.code {
+        case 404: return nil
+        case 409:
+            // The existing pod may have started before the maintenance ended, so it proves nothing.
+            try await deleteOnce(pod)
+            throw Conflict(error: setback.error)
+        case 403 where status.isForbidden:
+            return .refused(reason: "no right to create it: apply the present docs/rbac.yaml")
+        default:
+            if setback.mayPass, !status.isWebhookFailure { throw setback }
+            return .refused(reason: status.message)
+        }
+    }
+
+    private func deleteOnce(_ pod: PodID) async throws {
+        let request = APITransport.Request(
+            method: .DELETE,
+            path: Self.path(of: pod),
+            purpose: "delete pods in namespace \(pod.namespace)",
+            json: #"{"apiVersion":"v1","kind":"DeleteOptions","gracePeriodSeconds":0}"#
+        )
+        try await requireLease()
+        try await write(request, absenceIsFine: true)
+    }
+
+    private func imageNames(on node: String) async throws -> [String] {
+        let request = APITransport.Request(path: "/api/v1/nodes/\(node)", purpose: "get nodes")
+        let names = try await existing(request) { cursor in
+            var names: [String] = []
+            try cursor.object(at: "status") { cursor in
+                try cursor.object(at: "images") { cursor in
+                    try cursor.array { try $0.object(at: "names") { names += try $0.strings() } }
+                }
+            }
+            return names
+        }
+        return names ?? []
+    }
+
+    /// A kubelet reports a failed sandbox only as an event, not in the pod's status.
+    private func sandboxError(of pod: PodID, uid: String) async throws -> String? {
+        let path = "/api/v1/namespaces/\(pod.namespace)/events?fieldSelector=involvedObject.uid%3D\(uid)"
+        return try await requester.get(path, to: "list events in namespace \(pod.namespace)") { cursor in
+            var events: [[String: String]] = []
+            try cursor.object(at: "items") { events = try $0.list { try $0.map() } }
+            let failed = events.last { ["FailedCreatePodSandBox", "NetworkNotReady"].contains($0["reason"]) }
+            return failed?["message"]
+        }
+    }
+
+    private static func path(of pod: PodID) -> String { "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)" }
+}

@@ -1,0 +1,44 @@
+import BackendAPI
+import ClusterModel
+import HTTP
+
+/// Keeping autoscalers from a node that is in work: an empty, cordoned node is what they look for.
+extension KubernetesClient {
+    /// As Cluster Autoscaler ("How can I prevent Cluster Autoscaler from scaling down a particular node?") and Karpenter
+    /// ("Disruption", node-level controls) have them.
+    private static let signs = ["cluster-autoscaler.kubernetes.io/scale-down-disabled", "karpenter.sh/do-not-disrupt"]
+
+    /// The annotations of a patch that takes the signs away.
+    static var scaleDownAllowed: String { annotations("null") }
+
+    private static func annotations(_ value: String) -> String {
+        (signs + [Node.scaleDownAnnotation]).map { "\(quoted($0)):\(value)" }.joined(separator: ",")
+    }
+
+    package func keepFromScaleDown(node: String) async throws {
+        let path = "/api/v1/nodes/\(node)"
+        try await longPersistence.run {
+            let request = APITransport.Request(path: path, purpose: "get nodes")
+            let head = try await self.existing(request) { cursor in
+                var head = ObjectHead()
+                try cursor.object(at: "metadata") { try head.read(&$0, annotations: .those(Self.signs)) }
+                return head
+            }
+            // What somebody else has asked of the autoscalers stays, and is theirs to end.
+            guard let head, head.annotations.isEmpty else { return }
+            try await self.requireLease()
+            try await self.write(
+                APITransport.Request(
+                    method: .PATCH,
+                    path: path,
+                    purpose: "patch nodes",
+                    json: """
+                        {"metadata":{"resourceVersion":\(quoted(head.resourceVersion)),\
+                        "annotations":{\(Self.annotations("\"true\""))}}}
+                        """,
+                    contentType: "application/merge-patch+json"
+                )
+            )
+        }
+    }
+}

@@ -1,0 +1,111 @@
+import BackendAPI
+import ClusterModel
+import HTTP
+import Synchronization
+
+/// Moving the only pod of a Deployment without an outage: its rollout is restarted, and on a cordoned node that brings a new pod
+/// elsewhere before the old one ends.
+extension KubernetesClient {
+    /// Says for which pod the template was changed, so that nobody restarts it twice.
+    private static let mark = "evenkeel.io/moved-pod"
+
+    /// What matters of a Deployment here.
+    private struct Rollout {
+        var version = ""
+        var replicas = 1
+        /// It brings no new pod.
+        var isPaused = false
+        var movedPod: String?
+        /// All of its pods are of the present template, and no old one is left.
+        var isDone = false
+    }
+
+    /// - Returns: nil where the pod is to be evicted as usual.
+    func replaceFirst(_ pod: PodID, _ uid: String) async throws -> EvictionOutcome? {
+        let candidates = starters.withLock { $0 }.filter {
+            $0.namespace == pod.namespace && pod.name.hasPrefix("\($0.name)-")
+        }
+        if candidates.isEmpty { return nil }
+        return try await longPersistence.run {
+            guard let owner = try await self.replicaSet(of: pod, uid),
+                let deployment = candidates.first(where: { "\($0.name)-\(owner.hash)" == owner.name }),
+                // Somebody, or an autoscaler, may have scaled it up meanwhile.
+                let rollout = try await self.rollout(of: deployment), rollout.replicas == 1, !rollout.isPaused
+            else { return nil }
+            if rollout.movedPod == uid { return .admitted }
+            guard rollout.isDone else {
+                return .denied(message: "a rollout of \(deployment.namespace)/\(deployment.name) is under way")
+            }
+            try await self.requireLease()
+            try await self.write(self.restart(deployment, rollout.version, for: uid))
+            return .admitted
+        }
+    }
+
+    /// Nil where the pod is gone, or belongs to something else whose name begins alike.
+    private func replicaSet(of pod: PodID, _ uid: String) async throws -> (name: String, hash: String)? {
+        let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
+        let purpose = "get pods in namespace \(pod.namespace)"
+        let seen = try await existing(APITransport.Request(path: path, purpose: purpose)) {
+            try Pod(json: &$0, SharedParts())
+        }
+        guard let seen, seen.uid == uid, let owner = seen.owner, owner.kind == "ReplicaSet" else { return nil }
+        return seen.labels["pod-template-hash"].map { (owner.name, $0) }
+    }
+
+    private func restart(_ deployment: WorkloadID, _ version: String, for uid: String) -> APITransport.Request {
+        APITransport.Request(
+            method: .PATCH,
+            path: Self.path(of: deployment),
+            purpose: "patch deployments in namespace \(deployment.namespace)",
+            json: """
+                {"metadata":{"resourceVersion":\(quoted(version))},\
+                "spec":{"template":{"metadata":{"annotations":{"\(Self.mark)":\(quoted(uid))}}}}}
+                """,
+            contentType: "application/merge-patch+json"
+        )
+    }
+
+    private static func path(of deployment: WorkloadID) -> String {
+        "/apis/apps/v1/namespaces/\(deployment.namespace)/deployments/\(deployment.name)"
+    }
+
+    private func rollout(of deployment: WorkloadID) async throws -> Rollout? {
+        let purpose = "get deployments in namespace \(deployment.namespace)"
+        return try await existing(APITransport.Request(path: Self.path(of: deployment), purpose: purpose)) { cursor in
+            var rollout = Rollout()
+            var head = ObjectHead()
+            var counts: [String: Int] = [:]
+            try cursor.object { cursor, key in
+                switch key {
+                case "metadata": try head.read(&cursor, annotations: .none)
+                case "spec":
+                    try cursor.object { cursor, key in
+                        switch key {
+                        case "replicas": rollout.replicas = try cursor.integer() ?? 1
+                        case "paused": rollout.isPaused = try cursor.boolean()
+                        case "template":
+                            var template = ObjectHead()
+                            try cursor.object(at: "metadata") { try template.read(&$0, annotations: .one(Self.mark)) }
+                            rollout.movedPod = template.annotations[Self.mark]
+                        default: try cursor.skip()
+                        }
+                    }
+                case "status":
+                    try cursor.object { cursor, key in
+                        switch key {
+                        case "observedGeneration": counts["seen"] = try cursor.integer()
+                        case "replicas": counts["all"] = try cursor.integer()
+                        case "updatedReplicas": counts["new"] = try cursor.integer()
+                        default: try cursor.skip()
+                        }
+                    }
+                default: try cursor.skip()
+                }
+            }
+            rollout.version = head.resourceVersion
+            rollout.isDone = counts["seen"] ?? 0 >= head.generation && counts["all"] == 1 && counts["new"] == 1
+            return rollout
+        }
+    }
+}

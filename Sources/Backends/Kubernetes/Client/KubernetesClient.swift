@@ -1,0 +1,145 @@
+package import BackendAPI
+import ClusterModel
+package import Support
+import Synchronization
+
+/// A cluster's API, spoken to over HTTP.
+package final class KubernetesClient: Sendable {
+    let transport: APITransport
+    let persistence: Persistence
+    /// `policy/v1` or, before Kubernetes 1.21, `policy/v1beta1`.
+    let policyVersion: String
+    /// The version of an Eviction. Kubernetes 1.21 has budgets in `policy/v1`, and evictions in `policy/v1beta1` only
+    /// (kubernetes.io, API-initiated eviction).
+    let evictionVersion: String
+    /// The kubeconfig's context.
+    package let context: String
+    /// Single pods start elsewhere before they end here, where nothing speaks against it.
+    let startsFirst: Bool
+    package let lease: LeaseKeeper
+    /// Deployments whose single pod is to leave only when another one is Ready, as they were listed last.
+    let starters = Mutex<Set<WorkloadID>>([])
+    /// Of workloads that events were written for.
+    let workloadUIDs = Mutex<[WorkloadID: String]>([:])
+
+    var time: any Timepiece { persistence.time }
+
+    /// Reaches the server and learns what it serves.
+    ///
+    /// - Parameter jitter: numbers from 0 to 1, by which pauses between tries differ.
+    /// - Throws: `ControlError`, one line each.
+    package static func connect(
+        _ config: Kubeconfig,
+        userAgent: String,
+        time: any Timepiece,
+        rate: RequestRate = .standard,
+        jitter: @escaping @Sendable () -> Double = { Double.random(in: 0...1) }
+    ) async throws -> KubernetesClient {
+        try await connect(by: config.routes(), userAgent: userAgent, time: time, rate: rate, jitter: jitter)
+    }
+
+    /// Reaches a server by the first way that leads to one, and learns what it serves. Where one does not answer any
+    /// more, the next way is taken.
+    ///
+    /// - Parameters:
+    ///   - rate: how fast it may ask, whichever server answers.
+    ///   - jitter: numbers from 0 to 1, by which pauses between tries differ.
+    ///   - startsFirst: single pods start elsewhere before they end here, where nothing speaks against it; else only those
+    ///     whose workload asks for it.
+    ///   - serverWait: lets all requests wait for a server that is down, until the cluster is followed.
+    ///   - passedOver: told why a way was left for another one.
+    /// - Throws: `ControlError`, one line each.
+    package static func connect(
+        by routes: [any APIRoute],
+        userAgent: String,
+        time: any Timepiece,
+        rate: RequestRate = .standard,
+        startsFirst: Bool = false,
+        serverWait: ServerWait? = nil,
+        jitter: @escaping @Sendable () -> Double = { Double.random(in: 0...1) },
+        passedOver: @escaping @Sendable (String) -> Void = { _ in }
+    ) async throws -> KubernetesClient {
+        let transport = APITransport(
+            routes,
+            userAgent: userAgent,
+            time: time,
+            rate: rate,
+            serverWait: serverWait,
+            passedOver: passedOver
+        )
+        do {
+            // At the start a wrong address is likelier than a server that restarts, unless a run is to be continued.
+            let brief = Persistence(
+                time: time,
+                jitter: jitter,
+                limit: .seconds(10),
+                waitsForServer: false,
+                transport: transport
+            )
+            let requester = Requester(transport: transport, persistence: brief)
+            let release = try await serverVersion(requester).release
+            let policyVersion = try await policyVersion(requester)
+            let takesStableEvictions = release.map { $0 >= Version(major: 1, minor: 22) } ?? true
+            return KubernetesClient(
+                transport: transport,
+                persistence: Persistence(time: time, jitter: jitter, transport: transport),
+                policyVersion: policyVersion,
+                evictionVersion: takesStableEvictions ? policyVersion : "policy/v1beta1",
+                context: try await transport.link().config.context,
+                startsFirst: startsFirst
+            )
+        } catch {
+            await transport.shutdown()
+            throw error
+        }
+    }
+
+    private init(
+        transport: APITransport,
+        persistence: Persistence,
+        policyVersion: String,
+        evictionVersion: String,
+        context: String,
+        startsFirst: Bool
+    ) {
+        self.transport = transport
+        self.persistence = persistence
+        self.policyVersion = policyVersion
+        self.evictionVersion = evictionVersion
+        self.context = context
+        self.startsFirst = startsFirst
+        lease = LeaseKeeper(time: persistence.time, freshness: Self.leaseFreshness)
+    }
+
+    /// Closes all connections; the client is of no use afterwards.
+    package func shutdown() async throws { await transport.shutdown() }
+
+    /// For writes: as long as a control plane of one machine may take to come back.
+    var longPersistence: Persistence {
+        var persistence = persistence
+        persistence.limit = .seconds(180)
+        return persistence
+    }
+
+    var requester: Requester { Requester(transport: transport, persistence: persistence) }
+
+    /// What answers now: while a control plane is upgraded, it changes.
+    static func serverVersion(_ requester: Requester) async throws -> StatedVersion {
+        try await requester.get("/version", to: "get /version") { try StatedVersion(json: &$0) }
+    }
+
+    private static func policyVersion(_ requester: Requester) async throws -> String {
+        let served = try await requester.get("/apis/policy", to: "get /apis/policy") { cursor in
+            var versions: [String] = []
+            try cursor.object(at: "versions") { cursor in
+                try cursor.array { versions.append(try $0.map()["groupVersion"] ?? "") }
+            }
+            return versions
+        }
+        for version in ["policy/v1", "policy/v1beta1"] where served.contains(version) { return version }
+        let server = requester.transport.server
+        throw ControlError.unexpected(
+            "\(server): it serves no policy API that knows evictions: is it a Kubernetes API?"
+        )
+    }
+}

@@ -1,0 +1,47 @@
+import BackendAPI
+import ClusterModel
+
+/// A `coordination.k8s.io/v1` Lease, as far as it matters here.
+struct Lease: Hashable {
+    var terms = LeaseTerms(holder: "", acquired: nil, renewed: nil, duration: .zero)
+    /// Empty for a lease that is still to be created.
+    var resourceVersion = ""
+    var transitions = 0
+
+    init() {}
+
+    init(json cursor: inout JSONCursor) throws {
+        try cursor.object { cursor, key in
+            switch key {
+            case "metadata":
+                var head = ObjectHead()
+                try head.read(&cursor)
+                resourceVersion = head.resourceVersion
+            case "spec":
+                let spec = try cursor.map()
+                terms.holder = spec["holderIdentity"] ?? ""
+                terms.duration = .seconds(spec["leaseDurationSeconds"].flatMap { Int($0) } ?? 0)
+                terms.acquired = spec["acquireTime"].flatMap { Instant(text: $0) }
+                terms.renewed = spec["renewTime"].flatMap { Instant(text: $0) }
+                transitions = spec["leaseTransitions"].flatMap { Int($0) } ?? 0
+            default: try cursor.skip()
+            }
+        }
+    }
+
+    var json: String {
+        let condition = resourceVersion.isEmpty ? "" : ",\"resourceVersion\":\(quoted(resourceVersion))"
+        let times = [("acquireTime", terms.acquired), ("renewTime", terms.renewed)].compactMap { name, instant in
+            instant.map { ",\"\(name)\":\"\(Self.micro($0))\"" }
+        }
+        return """
+            {"apiVersion":"coordination.k8s.io/v1","kind":"Lease",\
+            "metadata":{"name":"evenkeel","namespace":"kube-system"\(condition)},\
+            "spec":{"holderIdentity":\(quoted(terms.holder)),"leaseDurationSeconds":\(terms.duration.components.seconds),\
+            "leaseTransitions":\(transitions)\(times.joined())}}
+            """
+    }
+
+    /// The API takes exactly six decimals.
+    private static func micro(_ instant: Instant) -> String { "\(instant)".replacing("Z", with: "000Z") }
+}

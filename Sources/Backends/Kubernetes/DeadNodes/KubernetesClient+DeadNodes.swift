@@ -1,0 +1,78 @@
+import BackendAPI
+package import ClusterModel
+
+/// The taint `node.kubernetes.io/out-of-service` says that a node's machine is off. One that somebody else has put there
+/// is theirs to remove.
+extension KubernetesClient: OffNodeControl {
+    private static let outOfService = OwnedTaint(
+        key: Taint.outOfServiceKey,
+        value: "nodeshutdown",
+        effect: .noExecute,
+        annotation: "evenkeel.io/out-of-service-by"
+    )
+    /// The first release whose controllers heed the taint without a feature gate.
+    private static let release = Version(major: 1, minor: 26)
+
+    package func objection(toMarkingIn cluster: Cluster) -> String? {
+        guard let version = cluster.serverVersion, version < Self.release else { return nil }
+        return "this cluster is older than Kubernetes \(Self.release) and does not know the out-of-service taint"
+    }
+
+    package func markOff(_ node: String, owner: String) async throws {
+        try await longPersistence.run {
+            guard let seen = try await self.node(node, as: Self.outOfService), seen.place == nil else { return }
+            try await self.taint(seen, owner: owner)
+        }
+    }
+
+    package func unmarkOff(_ node: String, owner: String) async throws {
+        try await longPersistence.run {
+            guard let seen = try await self.node(node, as: Self.outOfService), seen.owner == owner else { return }
+            try await self.untaint(seen)
+        }
+    }
+
+    /// Where attached volumes may not be read, none are counted.
+    package func remains(on node: String) async throws -> (pods: [Pod], volumes: Int) {
+        (try await podsLeft(on: node), try await attachedVolumes(of: node) ?? 0)
+    }
+
+    /// The pods that are bound to a node, those of DaemonSets, mirrors and finished ones apart.
+    private func podsLeft(on node: String) async throws -> [Pod] {
+        let shared = SharedParts()
+        return try await requester.get("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)", to: "list pods") {
+            cursor in
+            var pods: [Pod] = []
+            try cursor.object(at: "items") { cursor in
+                try cursor.array { cursor in
+                    let pod = try Pod(json: &cursor, shared)
+                    if pod.isEvictable { pods.append(pod) }
+                }
+            }
+            return pods.sorted { $0.id < $1.id }
+        }
+    }
+
+    /// How many volumes the cluster still believes to be attached to a node; nil where that may not be read.
+    private func attachedVolumes(of node: String) async throws -> Int? {
+        let path = "/apis/storage.k8s.io/v1/volumeattachments"
+        let request = APITransport.Request(path: path, purpose: "list volumeattachments")
+        do {
+            return try await longPersistence.run {
+                try await self.existing(request) { cursor in
+                    var count = 0
+                    try cursor.object(at: "items") { cursor in
+                        try cursor.array { cursor in
+                            try cursor.object(at: "spec") { cursor in
+                                try cursor.object(at: "nodeName") { if try $0.text() == node { count += 1 } }
+                            }
+                        }
+                    }
+                    return count
+                }
+            }
+        } catch ControlError.refused {
+            return nil
+        }
+    }
+}

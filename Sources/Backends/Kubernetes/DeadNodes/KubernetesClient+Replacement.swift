@@ -1,0 +1,149 @@
+import BackendAPI
+package import ClusterModel
+import HTTP
+import Support
+
+/// Handing over what people had given a node, and deleting its object.
+extension KubernetesClient: NodeRegister {
+    private static let notReadyKey = "node.kubernetes.io/not-ready"
+
+    package func inherit(from node: String, by heir: String) async throws -> [String] {
+        let traits = try await traits(of: node, for: heir)
+        return try await longPersistence.run {
+            let seen = try await self.present(heir)
+            let missing = traits.missing(on: seen.node, annotations: seen.annotations)
+            if missing.isEmpty { return [] }
+            // Whoever takes the taint of a new node away writes the whole list as it was before.
+            if seen.node.ready, seen.node.taints.contains(where: { $0.key == Self.notReadyKey }) {
+                let line = "\(heir): has just become Ready, and its controller has not taken that in yet"
+                throw Setback(error: .unreachable(line), mayPass: true)
+            }
+            try await self.change(heir, at: seen.node.resourceVersion, seen.changes(adding: missing))
+            return missing.lines
+        }
+    }
+
+    /// What `inherit` would bring, without doing it.
+    package func inheritance(from node: String, for heir: String) async throws -> NodeTraits {
+        let traits = try await traits(of: node, for: heir)
+        let seen = try await longPersistence.run { try await self.present(heir) }
+        return traits.missing(on: seen.node, annotations: seen.annotations)
+    }
+
+    package func deleteNode(_ name: String, cordonedBy owner: String) async throws -> Bool {
+        try await deleteNode(name) { $0.unschedulable && $0.cordonOwner == owner }
+    }
+
+    /// Deletes the Node object with this UID: the cluster forgets the machine, and removes what was left of its pods. What
+    /// people had given the node is kept.
+    package func deleteNode(_ name: String, uid: String) async throws {
+        _ = try await deleteNode(name) { $0.uid == uid }
+    }
+
+    /// - Returns: false where another node has the name by now.
+    private func deleteNode(_ name: String, where isMeant: (Node) -> Bool) async throws -> Bool {
+        try await longPersistence.run {
+            guard let seen = try await self.annotated(name) else { return true }
+            guard isMeant(seen.node) else { return false }
+            try await self.keep(seen)
+            let preconditions =
+                "{\"uid\":\(quoted(seen.node.uid)),\"resourceVersion\":\(quoted(seen.node.resourceVersion))}"
+            let request = APITransport.Request(
+                method: .DELETE,
+                path: "/api/v1/nodes/\(name)",
+                purpose: "delete nodes",
+                json: "{\"apiVersion\":\"v1\",\"kind\":\"DeleteOptions\",\"preconditions\":\(preconditions)}"
+            )
+            try await self.requireLease()
+            try await self.write(request, absenceIsFine: true)
+            return true
+        }
+    }
+
+    private func keep(_ seen: AnnotatedNode) async throws {
+        try await longPersistence.run {
+            var kept = KeptNodes(try await self.storedMap(KeptNodes.name))
+            if kept.traits(of: seen.node.name) == seen.traits { return }
+            try kept.keep(seen.traits, of: seen.node.name, at: self.time.now)
+            try await self.requireLease()
+            try await self.write(kept.map.request)
+        }
+    }
+
+    /// What `heir` gets from the node, without the labels by which volumes find their node: the data would not follow them.
+    private func traits(of node: String, for heir: String) async throws -> NodeTraits {
+        var collector = ObjectCollector()
+        for kind in WatchedKind.ofStorage {
+            collector.merge(try await list(kind, longPersistence).collector)
+        }
+        return try await givenTraits(of: node, for: heir).without(labels: collector.storage.nodeKeys)
+    }
+
+    /// A node that comes back under its own name has nothing yet; what it had was kept.
+    private func givenTraits(of node: String, for heir: String) async throws -> NodeTraits {
+        try await longPersistence.run {
+            if node != heir, let seen = try await self.annotated(node) { return seen.traits }
+            let kept = KeptNodes(try await self.storedMap(KeptNodes.name))
+            if let traits = kept.traits(of: node) { return traits }
+            throw ControlError.unexpected(
+                "\(node): nothing is kept of it: only nodes that Evenkeel itself has deleted are remembered"
+            )
+        }
+    }
+
+    private func present(_ name: String) async throws -> AnnotatedNode {
+        if let seen = try await annotated(name) { return seen }
+        throw ControlError.unexpected("\(name): is not in the cluster: wait until the machine has joined")
+    }
+
+    private func annotated(_ name: String) async throws -> AnnotatedNode? {
+        try await existing(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
+            try AnnotatedNode(json: &$0)
+        }
+    }
+}
+
+/// A node with all of its annotations, which the picture of a cluster does without.
+private struct AnnotatedNode {
+    var node: Node
+    var annotations: Labels
+
+    init(json cursor: inout JSONCursor) throws {
+        var ahead = cursor
+        var head = ObjectHead()
+        try ahead.object(at: "metadata") { try head.read(&$0) }
+        annotations = head.annotations
+        node = try Node(json: &cursor)
+    }
+
+    var traits: NodeTraits {
+        NodeTraits(labels: node.labels, taints: node.taints, annotations: annotations, of: node.names)
+    }
+
+    /// As a JSON Patch: taints are one list for everybody, and those of others carry times of their own.
+    func changes(adding traits: NodeTraits) -> [String] {
+        Self.additions(of: traits.labels, to: node.labels, at: "/metadata/labels")
+            + Self.additions(of: traits.annotations, to: annotations, at: "/metadata/annotations")
+            + additions(of: traits.taints)
+    }
+
+    private static func additions(of new: Labels, to present: Labels, at path: String) -> [String] {
+        if new.isEmpty { return [] }
+        let whole = present.isEmpty ? ["{\"op\":\"add\",\"path\":\"\(path)\",\"value\":{}}"] : []
+        return whole
+            + new.sorted { $0.key < $1.key }.map { key, value in
+                "{\"op\":\"add\",\"path\":\"\(path)/\(pointer(key))\",\"value\":\(quoted(value))}"
+            }
+    }
+
+    private func additions(of taints: [Taint]) -> [String] {
+        if taints.isEmpty { return [] }
+        let whole = node.taints.isEmpty ? ["{\"op\":\"add\",\"path\":\"/spec/taints\",\"value\":[]}"] : []
+        return whole
+            + taints.map { taint in
+                let place = node.taints.firstIndex { $0.key == taint.key && $0.effect == taint.effect }
+                let (operation, index) = place.map { ("replace", "\($0)") } ?? ("add", "-")
+                return "{\"op\":\"\(operation)\",\"path\":\"/spec/taints/\(index)\",\"value\":\(taint.json)}"
+            }
+    }
+}

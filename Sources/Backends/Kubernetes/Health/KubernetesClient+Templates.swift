@@ -1,0 +1,79 @@
+package import BackendAPI
+import ClusterModel
+import Foundation
+import HTTP
+import Support
+
+/// Pods that a server refuses to make do not come back once they have left, and their controllers may not say so.
+extension KubernetesClient {
+    private static let makers = [
+        ("Deployment", "deployments"), ("StatefulSet", "statefulsets"), ("DaemonSet", "daemonsets"),
+    ]
+
+    package func tryTemplates() async throws -> TemplateTrial {
+        var trial = TemplateTrial()
+        for (kind, plural) in Self.makers {
+            for (workload, pod) in try await pods(of: kind, plural) {
+                trial.tried += 1
+                if let reason = try await refusal(of: pod, in: workload.namespace) { trial.refused[workload] = reason }
+            }
+        }
+        return trial
+    }
+
+    /// A pod of each workload of a kind, as JSON.
+    private func pods(of kind: String, _ plural: String) async throws -> [(WorkloadID, String)] {
+        let request = APITransport.Request(path: "/apis/apps/v1/\(plural)", purpose: "list \(plural)")
+        let bytes = try await persistence.run {
+            let answer = try await self.transport.exchange(request)
+            guard answer.isSuccess else { throw APIStatus(answer).setback(request, at: self.transport.server) }
+            return answer.bytes
+        }
+        let list = tryOrLog { try JSONSerialization.jsonObject(with: Data(bytes)) as? [String: Any] }
+        return (list?["items"] as? [[String: Any]] ?? []).compactMap { Self.pod(of: $0, kind) }
+    }
+
+    private static func pod(of item: [String: Any], _ kind: String) -> (WorkloadID, String)? {
+        let metadata = item["metadata"] as? [String: Any]
+        let spec = item["spec"] as? [String: Any]
+        guard let name = metadata?["name"] as? String, let namespace = metadata?["namespace"] as? String,
+            let template = spec?["template"] as? [String: Any], var pod = template["spec"] as? [String: Any]
+        else { return nil }
+        // A StatefulSet puts the claims that it makes among the volumes.
+        let claims = (spec?["volumeClaimTemplates"] as? [[String: Any]] ?? [])
+            .compactMap { ($0["metadata"] as? [String: Any])?["name"] as? String }
+        pod["volumes"] =
+            (pod["volumes"] as? [[String: Any]] ?? [])
+            + claims.map { ["name": $0, "persistentVolumeClaim": ["claimName": "\($0)-\(name)-0"]] }
+        var head = template["metadata"] as? [String: Any] ?? [:]
+        head["generateName"] = "evenkeel-trial-"
+        let object: [String: Any] = ["apiVersion": "v1", "kind": "Pod", "metadata": head, "spec": pod]
+        guard let data = tryOrLog({ try JSONSerialization.data(withJSONObject: object, options: .sortedKeys) }) else {
+            return nil
+        }
+        return (WorkloadID(kind: kind, namespace: namespace, name: name), String(decoding: data, as: UTF8.self))
+    }
+
+    /// Why the server would not make the pod; nil where it would.
+    ///
+    /// - Throws: `ControlError.refused` where nobody here may make pods.
+    private func refusal(of pod: String, in namespace: String) async throws -> String? {
+        let request = APITransport.Request(
+            method: .POST,
+            path: "/api/v1/namespaces/\(namespace)/pods?dryRun=All",
+            purpose: "create pods in namespace \(namespace)",
+            json: pod
+        )
+        return try await persistence.run {
+            let answer = try await self.transport.exchange(request)
+            if answer.isSuccess { return nil }
+            let status = APIStatus(answer)
+            let mayNot = status.code == 403 && status.message.contains("cannot create resource")
+            if mayNot || status.code == 401 || status.code >= 429 && !status.isDenial {
+                throw status.setback(request, at: self.transport.server)
+            }
+            // The pod that leaves makes room for it.
+            return status.message.contains("exceeded quota") ? nil : status.message
+        }
+    }
+}

@@ -1,0 +1,164 @@
+import BackendAPI
+import Foundation
+import Subprocess
+import Support
+import SystemPackage
+
+/// A program that a kubeconfig names to get a token or a client certificate from (`client.authentication.k8s.io`).
+package struct CredentialPlugin: Sendable, Hashable {
+    package var command: String
+    package var arguments: [String]
+    /// Added to our own environment.
+    package var environment: [String: String]
+    package var apiVersion: String
+    /// What a site says to whoever does not have the program.
+    package var hint: String?
+    /// What the program is told of the cluster, as JSON; nil where it does not ask for that.
+    package var clusterInfo: String?
+    /// The kubeconfig, for messages.
+    package var source: String
+    /// How long it may take.
+    package var limit: Duration = .seconds(60)
+
+    /// Runs the program. It gets no terminal, as nobody may be there to answer: one that asks for a login is ended.
+    ///
+    /// - Throws: `Setback`, its error one line.
+    func run() async throws -> PluginCredential {
+        let path = try executable()
+        let answer = try await withThrowingTaskGroup(of: Answer?.self) { group in
+            group.addTask { try await self.answer(of: path) }
+            group.addTask {
+                try await ContinuousClock().sleep(for: limit)
+                return nil
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? nil
+        }
+        guard let answer else {
+            let what = "did not answer within \(limit.components.seconds) s"
+            throw refusal(what, "if it asks for a login, \(Self.login)")
+        }
+        if answer.asksForLogin { throw refusal("asks for a login", Self.login) }
+        if let end = answer.failure { throw refusal(end, "run it by hand to see why") }
+        return try credential(in: Array(answer.output.utf8))
+    }
+
+    private static let login = "log in first, for example with `kubectl get nodes`, then try again"
+
+    private struct Answer {
+        var status: TerminationStatus
+        var output: String
+        var lastWords: String
+        var asksForLogin: Bool
+
+        /// How it ended; nil where all went well.
+        var failure: String? {
+            if status.isSuccess { return nil }
+            let words = lastWords.isEmpty ? "" : ": \(lastWords)"
+            return switch status {
+            case .exited(let code): "ended with code \(code)\(words)"
+            case .signaled(let signal): "was ended by signal \(signal)\(words)"
+            }
+        }
+    }
+
+    private func answer(of path: String) async throws -> Answer {
+        var options = PlatformOptions()
+        // Without a terminal, and with all that it starts.
+        options.createSession = true
+        options.teardownSequence = [
+            .send(signal: .terminate, toProcessGroup: true, allowedDurationToNextStep: .seconds(1))
+        ]
+        do {
+            let result = try await Subprocess.run(
+                .path(FilePath(path)),
+                arguments: Arguments(arguments),
+                environment: fullEnvironment,
+                platformOptions: options,
+                input: .none,
+                output: .string(limit: 1 << 20),
+                error: .sequence
+            ) { execution in
+                var lastWords = ""
+                for try await line in execution.standardError.strings() {
+                    if Self.asksForLogin(line) {
+                        try execution.send(signal: .kill, toProcessGroup: true)
+                        return (line, true)
+                    }
+                    if !line.allSatisfy(\.isWhitespace) { lastWords = Self.oneLine(line) }
+                }
+                return (lastWords, false)
+            }
+            let (lastWords, asksForLogin) = result.closureResult
+            return Answer(
+                status: result.terminationStatus,
+                output: result.standardOutput,
+                lastWords: lastWords,
+                asksForLogin: asksForLogin
+            )
+        } catch let error as SubprocessError {
+            throw refusal("cannot be run (\(Self.oneLine("\(error)")))", "check the kubeconfig's exec entry")
+        }
+    }
+}
+
+// MARK: What it is given
+
+extension CredentialPlugin {
+    private var fullEnvironment: Environment {
+        let cluster = clusterInfo.map { ",\"cluster\":\($0)" } ?? ""
+        let info =
+            "{\"apiVersion\":\(quoted(apiVersion)),\"kind\":\"ExecCredential\",\"spec\":{\"interactive\":false\(cluster)}}"
+        let own = environment.merging(["KUBERNETES_EXEC_INFO": info]) { $1 }
+        return own.reduce(Environment.inherit) { $0.updating([.init(stringLiteral: $1.key): $1.value]) }
+    }
+
+    /// A bare name is looked up as a shell does; anything else is a file.
+    private func executable() throws -> String {
+        let folders = (ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin").split(separator: ":")
+        let places = command.contains("/") ? [command] : folders.map { "\($0)/\(command)" }
+        if let path = places.first(where: FileManager.default.isExecutableFile) { return path }
+        let advice = hint.map(Self.oneLine).flatMap { $0.isEmpty ? nil : $0 }
+        let isFile = command.contains("/")
+        let fix = isFile ? "install it there, or correct the path" : "install it, or add its folder to PATH"
+        throw Setback(error: .refused("\(source): \(command) is not installed: \(advice ?? fix)"))
+    }
+}
+
+// MARK: What it says
+
+extension CredentialPlugin {
+    /// A login in a browser, or with a code on another device.
+    private static func asksForLogin(_ line: String) -> Bool {
+        let text = line.lowercased()
+        if ["devicelogin", "device code", "enter the code"].contains(where: text.contains) { return true }
+        return text.contains("browser") && ["http", "open", "log in", "login"].contains(where: text.contains)
+    }
+
+    private static func oneLine(_ text: String) -> String {
+        let words = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        return words.count > 300 ? words.prefix(300) + "…" : words
+    }
+
+    private func credential(in bytes: [UInt8]) throws -> PluginCredential {
+        var fields: [String: String] = [:]
+        do {
+            try bytes.withUnsafeBufferPointer { buffer in
+                var cursor = JSONCursor(buffer)
+                try cursor.object(at: "status") { fields = try $0.map() }
+            }
+        } catch {
+            DebugLog.dropped(error)
+            throw refusal("did not answer with an ExecCredential", "run it by hand to see why")
+        }
+        let credential = PluginCredential(fields)
+        guard credential.token != nil || credential.certificate != nil else {
+            throw refusal("gave no token and no client certificate", "run it by hand to see why")
+        }
+        return credential
+    }
+
+    func refusal(_ what: String, _ fix: String) -> Setback {
+        Setback(error: .refused("\(source): the credential plugin \(command) \(what): \(fix)"))
+    }
+}

@@ -1,0 +1,73 @@
+import ClusterModel
+import HTTP
+import Support
+
+/// What a credential plugin gives: a token, a client certificate with its key, or both.
+struct PluginCredential: Sendable {
+    private(set) var token: String?
+    /// PEM, as is the key.
+    private(set) var certificate: String?
+    private var key: String?
+    private var expires: Instant?
+    /// Certificate and key together; nil without them.
+    private(set) var identity: HTTPWay.Identity?
+
+    /// - Parameter fields: the `status` of an ExecCredential.
+    init(_ fields: [String: String]) {
+        func text(_ name: String) -> String? { fields[name].flatMap { $0.isEmpty ? nil : $0 } }
+        token = text("token")
+        certificate = text("clientCertificateData")
+        key = text("clientKeyData")
+        expires = text("expirationTimestamp").flatMap { Instant(text: $0) }
+    }
+
+    /// A minute before its end it is not worth a request any more.
+    func isFresh(at now: Instant) -> Bool { expires.map { now + .seconds(60) < $0 } ?? true }
+
+    /// - Throws: `ControlError` where the certificate or its key cannot be read.
+    mutating func complete(from source: String) throws {
+        guard let certificate else { return }
+        let own = Kubeconfig.Material(pem: certificate, source: source)
+        identity = try TLSMaterial.identity(own, Kubeconfig.Material(pem: key ?? "", source: source))
+        let end = try TLSMaterial.end(of: own)
+        expires = expires ?? end
+    }
+}
+
+/// Keeps what a plugin gave until it ends or is refused.
+actor PluginCredentials {
+    private let plugin: CredentialPlugin
+    private let time: any Timepiece
+    private var present: PluginCredential?
+    private var asking: Task<PluginCredential, any Error>?
+
+    init(_ plugin: CredentialPlugin, time: any Timepiece) {
+        self.plugin = plugin
+        self.time = time
+    }
+
+    /// The program runs once however many requests wait for it.
+    func credential() async throws -> PluginCredential {
+        if let present, present.isFresh(at: time.now) { return present }
+        let task = asking ?? Task { [plugin] in try await Self.ask(plugin) }
+        asking = task
+        defer { asking = nil }
+        let credential = try await task.value
+        present = credential
+        return credential
+    }
+
+    private static func ask(_ plugin: CredentialPlugin) async throws -> PluginCredential {
+        var credential = try await plugin.run()
+        do { try credential.complete(from: plugin.command) } catch {
+            DebugLog.dropped(error)
+            throw plugin.refusal("gave a client certificate or key that is no PEM", "run it by hand to see why")
+        }
+        return credential
+    }
+
+    /// The server does not take it any more.
+    func forget(_ credential: PluginCredential) {
+        if present?.token == credential.token, present?.certificate == credential.certificate { present = nil }
+    }
+}

@@ -1,0 +1,244 @@
+package import ClusterModel
+package import Foundation
+import Support
+
+/// Reads a cluster from what `kubectl get … -o json` or `-o yaml` wrote, and from what people and support tools make of it.
+package enum SnapshotReader {
+    /// Reads a cluster from files, folders or standard input (`-`).
+    ///
+    /// A file may hold lists of any kind, single objects, or several of them one after another; it may be packed. What lies
+    /// in a folder or an archive and holds no Kubernetes objects is passed over, and noted.
+    ///
+    /// - Parameter startsFirst: as for a client.
+    package static func read(
+        paths: [String],
+        startsFirst: Bool = false,
+        standardInput: FileHandle = .standardInput
+    ) throws(SnapshotError) -> Cluster {
+        var all = try collect(paths, standardInput)
+        all.owners.startsFirst = startsFirst
+        // A second owner would have every pod copied when it is changed.
+        return (consume all).cluster()
+    }
+
+    /// Makes a small snapshot of another one, with nothing in it that no plan needs.
+    package static func take(
+        from paths: [String],
+        standardInput: FileHandle = .standardInput
+    ) throws(SnapshotError) -> TakenSnapshot {
+        TakenSnapshot(try collect(paths, standardInput, keepsObjects: true))
+    }
+
+    private static func collect(
+        _ paths: [String],
+        _ standardInput: FileHandle,
+        keepsObjects: Bool = false
+    ) throws(SnapshotError) -> ObjectCollector {
+        var collector = ObjectCollector(keepsObjects: keepsObjects)
+        for path in paths {
+            for file in try SnapshotFiles.files(at: path) {
+                do throws(SnapshotError) {
+                    try read(file, standardInput, into: &collector)
+                } catch {
+                    guard file != path, error.isNoSnapshot else { throw error }
+                    collector.notes.insert(.foreignFile(file))
+                }
+            }
+        }
+        let name = paths.map { $0 == "-" ? "standard input" : $0 }.joined(separator: ", ")
+        if collector.nodes.isEmpty { throw SnapshotError.lacks(kind: "Node", file: name) }
+        if !collector.kinds.contains("Pod") { throw SnapshotError.lacks(kind: "Pod", file: name) }
+        if collector.clusterIDs.count > 1 { throw SnapshotError.severalClusters(file: name) }
+        collector.fillGaps()
+        return collector
+    }
+
+    /// In bytes, of what has no end that is known beforehand.
+    private static let longest = 4 << 30
+
+    /// Ends early where the first lines hold no objects: some programs never stop to write.
+    private static func content(of input: FileHandle, _ file: String) throws -> Data {
+        var data = Data()
+        while let part = try input.read(upToCount: 1 << 20), !part.isEmpty {
+            let isFirst = data.isEmpty
+            data.append(part)
+            if isFirst, part.count > 1 << 12 {
+                let form = part.withUnsafeBytes { SnapshotForm($0.bindMemory(to: UInt8.self)) }
+                if form == .unknown { throw SnapshotError.notObjects(file: file) }
+            }
+            if data.count > longest {
+                throw SnapshotError.broken(file: file, why: "is longer than \(longest >> 30) GiB")
+            }
+        }
+        return data
+    }
+
+    private static func read(
+        _ path: String,
+        _ standardInput: FileHandle,
+        into collector: inout ObjectCollector
+    ) throws(SnapshotError) {
+        let file = path == "-" ? "standard input" : path
+        try naming(file) {
+            if path == "-" {
+                let data = try content(of: standardInput, file)
+                try data.withUnsafeBytes { try read($0, file, into: &collector) }
+            } else {
+                try MappedFile.withBytes(of: path) { try read($0, file, pages: $1, into: &collector) }
+            }
+        }
+    }
+
+    /// Says of an error in which file it came up.
+    private static func naming(_ file: String, _ body: () throws -> Void) throws(SnapshotError) {
+        do {
+            try body()
+        } catch let error as SnapshotError {
+            throw error
+        } catch NoObject.table {
+            throw .format(.table, file: file)
+        } catch NoObject.refusal(let message) {
+            throw .refusal(message, file: file)
+        } catch is NoObject {
+            throw .notObjects(file: file)
+        } catch let error as JSONError {
+            throw .broken(file: file, why: "\(error)")
+        } catch {
+            throw .unreadable(file: file, why: error.localizedDescription)
+        }
+    }
+
+    /// - Parameter layer: how many times what is read was packed.
+    static func read(
+        _ bytes: UnsafeRawBufferPointer,
+        _ file: String,
+        pages: MappedPages? = nil,
+        into collector: inout ObjectCollector,
+        layer: Int = 0
+    ) throws {
+        if layer > 4 { throw SnapshotError.broken(file: file, why: "is packed too many times") }
+        let text = bytes.bindMemory(to: UInt8.self)
+        func unpacked(_ content: [UInt8]) throws {
+            try content.withUnsafeBytes { try read($0, file, into: &collector, layer: layer + 1) }
+        }
+        switch SnapshotForm(text) {
+        case .json(let start): try readJSON(text, from: start, file, pages, into: &collector)
+        case .yaml(let start): try unpacked(try json(ofYAML: text, from: start, file))
+        case .utf16(let encoding):
+            guard let text = String(data: Data(bytes), encoding: encoding) else {
+                throw SnapshotError.broken(file: file, why: "is no sound UTF-16")
+            }
+            try unpacked(Array(text.utf8))
+        case .gzip:
+            guard let content = tryOrLog({ try Gzip.unpackFile(bytes) }) else {
+                throw SnapshotError.broken(file: file, why: "is cut off, or no sound gzip")
+            }
+            try unpacked(content)
+        case .tar: try readArchive(bytes, file, isZip: false, into: &collector, layer: layer + 1)
+        case .zip: try readArchive(bytes, file, isZip: true, into: &collector, layer: layer + 1)
+        case .other(let format): throw SnapshotError.format(format, file: file)
+        case .unknown: throw SnapshotError.notObjects(file: file)
+        case .empty: throw SnapshotError.empty(file: file)
+        }
+    }
+
+    private static func readJSON(
+        _ bytes: UnsafeBufferPointer<UInt8>,
+        from start: Int,
+        _ file: String,
+        _ pages: MappedPages?,
+        into collector: inout ObjectCollector
+    ) throws {
+        var cursor = JSONCursor(bytes)
+        cursor.offset = start
+        let shared = SharedParts(pages: pages)
+        defer { if shared.saysReadiness { collector.gaps.saysReadiness = true } }
+        try collector.readDocument(&cursor, shared)
+        cursor.skipRemarks(into: &collector)
+        while !cursor.isAtEnd() {
+            do { try collector.readDocument(&cursor, shared) } catch is NoObject {
+                throw SnapshotError.broken(file: file, why: "what stands behind the first objects is none")
+            }
+            cursor.skipRemarks(into: &collector)
+        }
+    }
+
+    private static func json(
+        ofYAML bytes: UnsafeBufferPointer<UInt8>,
+        from start: Int,
+        _ file: String
+    ) throws -> [UInt8] {
+        do {
+            let json = try YAMLObjects(String(decoding: bytes[start...], as: UTF8.self)).json
+            if json.isEmpty { throw SnapshotError.notObjects(file: file) }
+            return json
+        } catch let fault as YAMLFault {
+            let above = bytes[..<start].count { $0 == UInt8(ascii: "\n") }
+            let place = fault.line.map { " at line \($0 + above)" } ?? ""
+            throw SnapshotError.broken(file: file, why: "unexpected YAML\(place): \(fault.problem)")
+        }
+    }
+
+    private static func readArchive(
+        _ bytes: UnsafeRawBufferPointer,
+        _ archive: String,
+        isZip: Bool,
+        into collector: inout ObjectCollector,
+        layer: Int
+    ) throws {
+        func readFile(_ name: String, _ content: UnsafeRawBufferPointer) throws {
+            let file = "\(archive), \(name)"
+            do throws(SnapshotError) {
+                try naming(file) { try read(content, file, into: &collector, layer: layer) }
+            } catch {
+                guard error.isNoSnapshot else { throw error }
+                collector.notes.insert(.foreignFile(file))
+            }
+        }
+        do {
+            if isZip {
+                try ZipArchive.forEachFile(in: bytes, where: SnapshotFiles.mayHoldObjects, readFile)
+            } else {
+                try TarArchive.forEachFile(in: bytes, where: SnapshotFiles.mayHoldObjects, readFile)
+            }
+        } catch ZipArchive.Fault.unreadable {
+            throw SnapshotError.format(.zip, file: archive)
+        } catch is ZipArchive.Fault {
+            throw SnapshotError.broken(file: archive, why: "is cut off, or no sound zip archive")
+        } catch is TarArchive.Damage {
+            throw SnapshotError.broken(file: archive, why: "is cut off, or no sound tar archive")
+        }
+    }
+}
+
+extension JSONCursor {
+    /// Behind the objects a terminal may have shown more: a prompt, what kubectl was refused, or, in a dump, what containers
+    /// have written.
+    fileprivate mutating func skipRemarks(into collector: inout ObjectCollector) {
+        while !isAtEnd(), isAtRemark {
+            if bytes[offset...].starts(with: "==== START logs".utf8) {
+                collector.gaps.isDump = true
+                repeat { skipLine() } while offset < bytes.count && !bytes[offset...].starts(with: "==== END logs".utf8)
+            }
+            let line = String(decoding: bytes[offset...].prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
+            if let refused = line.firstMatch(of: /\(Forbidden\): ([a-z]+)/) {
+                collector.notes.insert(.notPermitted(kind: String(refused.1)))
+            }
+            skipLine()
+        }
+    }
+
+    /// A line of words: what is left of broken JSON begins with a sign.
+    private var isAtRemark: Bool {
+        switch bytes[offset] {
+        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "$"),
+            UInt8(ascii: "#"), UInt8(ascii: "`"), UInt8(ascii: "="):
+            true
+        default: false
+        }
+    }
+
+    private mutating func skipLine() {
+        offset = bytes[offset...].firstIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? bytes.count
+    }
+}

@@ -1,0 +1,89 @@
+import CZlib
+import Support
+
+/// A zip archive (PKWARE's APPNOTE.TXT), as Windows, browsers and support portals make them.
+enum ZipArchive {
+    enum Fault: Error {
+        /// It ends too early, or its parts do not fit together.
+        case damaged
+        /// It has a password, or a file in it is packed otherwise than with deflate.
+        case unreadable
+    }
+
+    /// Calls `body` with the name and the bytes of each file for which `isWanted` holds.
+    static func forEachFile(
+        in bytes: UnsafeRawBufferPointer,
+        where isWanted: (String) -> Bool,
+        _ body: (String, UnsafeRawBufferPointer) throws -> Void
+    ) throws {
+        var (count, offset) = try directory(of: bytes)
+        while count > 0 {
+            let entry = try Entry(bytes, at: offset)
+            if isWanted(entry.name) { try entry.withContent(bytes) { try body(entry.name, $0) } }
+            offset = entry.end
+            count -= 1
+        }
+    }
+
+    /// How many entries there are, and where they begin: a record at the end says it, perhaps before a comment.
+    private static func directory(of bytes: UnsafeRawBufferPointer) throws -> (count: Int, offset: Int) {
+        let first = max(0, bytes.count - 22 - 65_535)
+        for place in stride(from: bytes.count - 22, through: first, by: -1)
+        where bytes.number(at: place, bytes: 4) == 0x0605_4B50 {
+            guard let count = bytes.number(at: place + 10, bytes: 2), let start = bytes.number(at: place + 16, bytes: 4)
+            else { break }
+            // Larger ones have their figures elsewhere.
+            if count == 0xFFFF || start == 0xFFFF_FFFF { throw Fault.unreadable }
+            return (count, start)
+        }
+        throw Fault.damaged
+    }
+
+    /// What the directory says of a file.
+    private struct Entry {
+        var name: String
+        /// Where the next entry begins.
+        var end: Int
+        private var isEncrypted: Bool
+        private var method: Int
+        private var packedSize: Int
+        private var size: Int
+        private var header: Int
+
+        init(_ bytes: UnsafeRawBufferPointer, at offset: Int) throws {
+            func number(_ place: Int, _ count: Int) throws -> Int {
+                guard let number = bytes.number(at: offset + place, bytes: count) else { throw Fault.damaged }
+                return number
+            }
+            guard try number(0, 4) == 0x0201_4B50 else { throw Fault.damaged }
+            isEncrypted = try number(8, 2) & 1 != 0
+            (method, packedSize, size) = (try number(10, 2), try number(20, 4), try number(24, 4))
+            header = try number(42, 4)
+            let nameEnd = offset + 46 + (try number(28, 2))
+            end = nameEnd + (try number(30, 2)) + (try number(32, 2))
+            guard end <= bytes.count else { throw Fault.damaged }
+            name = String(decoding: bytes[offset + 46..<nameEnd], as: UTF8.self)
+        }
+
+        func withContent(_ bytes: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) throws -> Void) throws {
+            if isEncrypted || ![0, 8].contains(method) || size == 0xFFFF_FFFF { throw Fault.unreadable }
+            guard let nameSize = bytes.number(at: header + 26, bytes: 2),
+                let moreSize = bytes.number(at: header + 28, bytes: 2)
+            else { throw Fault.damaged }
+            let start = header + 30 + nameSize + moreSize
+            guard start + packedSize <= bytes.count else { throw Fault.damaged }
+            let packed = UnsafeRawBufferPointer(rebasing: bytes[start..<start + packedSize])
+            if method == 0 { return try body(packed) }
+            guard let content = tryOrLog({ try Gzip.inflate(packed, size: size) }) else { throw Fault.damaged }
+            try content.withUnsafeBytes(body)
+        }
+    }
+}
+
+extension UnsafeRawBufferPointer {
+    /// The lowest byte comes first; nil beyond the end.
+    fileprivate func number(at offset: Int, bytes size: Int) -> Int? {
+        guard offset >= 0, offset + size <= count else { return nil }
+        return (0..<size).reduce(0) { $0 | Int(self[offset + $1]) << (8 * $1) }
+    }
+}

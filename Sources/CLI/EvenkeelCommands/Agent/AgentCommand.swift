@@ -1,0 +1,146 @@
+import ArgumentParser
+import BackendAPI
+import ClusterModel
+import Config
+import RemoteAgent
+import Storage
+import Support
+
+struct AgentCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "agent",
+        abstract: "Follows signed orders at a closed site, and reports back.",
+        discussion: """
+            The agent fetches orders from a folder or a Git branch; it accepts no connections. It checks the signatures, the \
+            cluster, the serial number and the dates, then runs the plan as `evenkeel run` does. `orders` in the settings file \
+            says who may sign. Run it as a service, or with --once from a timer. With `deadMachines`, it also frees the pods of \
+            machines that are off.
+
+              evenkeel agent --config /etc/evenkeel/evenkeel.yaml
+              evenkeel agent --once
+
+            Exit codes: 0 ended by a signal or with --once, 1 failed, 64 wrong usage.
+            """
+    )
+
+    @Flag(help: "Check for orders once, run them, report, and exit.")
+    var once = false
+
+    @Flag(help: "Accept this machine's clock as correct, even if it showed a later time before.")
+    var trustClock = false
+
+    @Flag(help: .hidden)
+    var trial = false
+
+    @OptionGroup var service: ServiceOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    func run() async throws {
+        try await Failures.reporting {
+            // A program that came with an order works in place of this one, also where it needs newer settings.
+            if !trial { renewal.start(arguments) }
+            let settings = try site.settings()
+            let agent = try await agent(settings)
+            if trial { return try await agent.lookOnTrial() }
+            if trustClock { try agent.trustClock() }
+            let machines = DeadMachineWatch(site, agent.program, agent.maintenance)
+            if once {
+                try await untilSignalled([{ try await lookOnce(agent, machines) }])
+                // A new program takes over, with the order that it came for.
+                return renewal.start(arguments)
+            }
+            let pause = settings.orders.every
+            try await untilSignalled([{ try await look(again: pause, agent) }, machines.watch]) {
+                Console.note("evenkeel: checks for orders every \(DurationLabel.text(pause)); Ctrl-C ends it")
+            }
+        }
+    }
+
+    /// Neither of the two looks fails because the other one does.
+    private func lookOnce(_ agent: Agent, _ machines: DeadMachineWatch) async throws {
+        var failure = agent.cluster.trouble
+        do { if failure == nil { try await machines.look(once: true) } } catch {
+            try Task.checkCancellation()
+            failure = "\(error)"
+        }
+        try await agent.look()
+        if let failure { throw CommandFailure(failure) }
+    }
+
+    /// A network that is away, or a cluster, is no reason to end.
+    private func look(again pause: Duration, _ first: Agent) async throws {
+        var agent = first
+        while true {
+            do {
+                if let trouble = agent.cluster.trouble { Console.note("evenkeel: \(trouble); tries again") }
+                try await agent.look()
+                renewal.start(arguments)
+            } catch {
+                try Task.checkCancellation()
+                Console.note("evenkeel: \(error); tries again")
+            }
+            try await SystemTime().sleep(until: SystemTime().now + pause)
+            // While the settings are invalid, the agent takes orders and reports with the last valid ones.
+            do { agent = try await self.agent(try site.settings(), known: agent.cluster) } catch {
+                try Task.checkCancellation()
+                Console.note("evenkeel: \(error); keeps its earlier settings")
+            }
+        }
+    }
+
+    private var arguments: [String] { Array(CommandLine.arguments.dropFirst()) }
+
+    private var renewal: Renewal { service.renewal(at: site) }
+
+    /// - Parameter known: the cluster as this process has seen it last.
+    private func agent(_ settings: SiteSettings, known: AgentCluster? = nil) async throws -> Agent {
+        let orders = settings.orders
+        guard let from = orders.from, orders.signers != nil else {
+            throw CommandFailure(
+                "\(site.file): orders: `from` and `signers` are missing: say where orders come from, and who may sign",
+                code: .usage
+            )
+        }
+        let cluster = try await cluster(settings, known: known)
+        let name = ClusterName(cluster.name, identity: cluster.identity)
+        return Agent(
+            orders,
+            from: from,
+            cluster: cluster,
+            program: try service.program(on: name, at: site, arguments: arguments),
+            maintenance: LiveMaintenanceSite(site, settings, cluster: name, state: try service.runs(on: name)),
+            release: Release.version,
+            authorities: settings.ca,
+            time: WallClock()
+        ) {
+            Console.note($0)
+        }
+    }
+
+    /// An agent whose cluster is away must still report that, and take a revocation. A new program on trial must reach it.
+    private func cluster(_ settings: SiteSettings, known: AgentCluster?) async throws -> AgentCluster {
+        do { return try await site.withBackend(settings) { try await Self.cluster(of: $0, settings) } } catch
+            where !trial && !Task.isCancelled
+        {
+            let runs = site.localClusterName(settings).flatMap { name in
+                tryOrLog { try service.runs(on: ClusterName(name)) }
+            }
+            guard var last = try known ?? runs.flatMap(AgentCluster.last(in:)) else { throw error }
+            last.trouble = "\(error)"
+            return last
+        }
+    }
+
+    private static func cluster(of backend: any Backend, _ settings: SiteSettings) async throws -> AgentCluster {
+        guard let identity = try await backend.identity() else {
+            throw CommandFailure("the cluster does not tell its identity: allow `get` of the namespace kube-system")
+        }
+        return AgentCluster(
+            name: settings.cluster ?? backend.clusterName,
+            identity: identity,
+            hasSnapshots: backend.snapshots != nil,
+            certificateEnds: try await backend.endOfClientCertificate()
+        )
+    }
+}

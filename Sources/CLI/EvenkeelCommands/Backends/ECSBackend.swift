@@ -1,0 +1,65 @@
+import Config
+import ECS
+import Foundation
+import HTTP
+import Monitoring
+import Support
+
+extension SiteOptions {
+    /// The ECS cluster of the settings, where the command line names no other cluster.
+    func ecs(_ settings: SiteSettings) -> ECSSettings? {
+        kubeconfig == nil && swarmVia == nil && settings.ecs.isGiven ? settings.ecs : nil
+    }
+
+    func connect(_ ecs: ECSSettings, _ settings: SiteSettings) async throws -> ECSCluster {
+        let environment = ProcessInfo.processInfo.environment
+        let profile = try AWSProfile.chosen(ecs.profile, environment: environment, home: HomeFolder.path)
+        let own = ecs.cluster?.split(separator: ":", omittingEmptySubsequences: false)
+        // An ARN names its region: arn:aws:ecs:REGION:ACCOUNT:cluster/NAME.
+        let region =
+            ecs.region ?? (own?.count == 6 ? own.map { String($0[3]) } : nil) ?? environment["AWS_REGION"]
+            ?? environment["AWS_DEFAULT_REGION"] ?? profile?["region"]
+        guard let region else {
+            throw CommandFailure("ecs.region: is missing, and neither AWS_REGION nor the profile names one")
+        }
+        let written =
+            ecs.endpoint ?? environment["AWS_ENDPOINT_URL_ECS"] ?? environment["AWS_ENDPOINT_URL"]
+            ?? profile?["endpoint_url"] ?? AWSRegion.endpoint(of: "ecs", in: region)
+        guard let endpoint = URL(string: written), endpoint.host() != nil else {
+            throw CommandFailure("ecs.endpoint: \(written) is no URL: write it as https://HOST")
+        }
+        let carrier = AWSCarrier(authorities: settings.ca)
+        let identity = AWSIdentity(
+            environment: environment,
+            profile: profile,
+            isChosen: ecs.profile != nil,
+            carrier: carrier,
+            time: SystemTime()
+        ) { try await LocalCommand.output(of: $0) }
+        let api = ECSAPI(endpoint: endpoint, region: region, identity: identity, carrier: carrier, time: SystemTime())
+        return try await ECSCluster.connect(to: ecs.cluster ?? "default", by: api, time: SystemTime())
+    }
+}
+
+/// Asks AWS, and the services that hand out its credentials, over HTTP.
+private struct AWSCarrier: WebCarrier {
+    /// A file of certificate authorities besides the machine's.
+    let authorities: String?
+
+    private static let bodyLimit = 64 << 20
+
+    func carry(_ request: WebRequest) async throws -> WebAnswer {
+        let proxy = WebProxy.named(for: request.url, in: ProcessInfo.processInfo.environment)
+        let message = HTTPRequest(
+            HTTPRequest.Method(rawValue: request.method) ?? .GET,
+            request.url.absoluteString,
+            headers: request.headers.map { ($0.key, $0.value) } + [("User-Agent", "evenkeel")],
+            body: request.body.isEmpty ? nil : Array(request.body),
+            limit: request.limit,
+            logLabel: HTTPLogLabel("ecs", purpose: request.headers["X-Amz-Target"] ?? "get credentials")
+        )
+        let client = HTTPClient(.asking(trusting: authorities, by: proxy))
+        let answer = try await client.exchange(message, upTo: Self.bodyLimit)
+        return WebAnswer(status: answer.status, body: Data(answer.bytes))
+    }
+}

@@ -1,0 +1,45 @@
+import ArgumentParser
+import Support
+
+struct BoardCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "board",
+        abstract: "Shows a run in the browser, live, and its report at the end.",
+        discussion: """
+            The page is read-only. It shows which nodes are in maintenance, what they wait for, and the health of the \
+            workloads. Ctrl-C stops the page, not the run.
+
+              evenkeel board
+              evenkeel run plan.json --board          with the run itself
+              ssh -L 7420:127.0.0.1:7420 JUMPHOST     from your machine, by the same link
+              evenkeel board --listen 0.0.0.0:7420    in plain HTTP, for trusted networks
+
+            Exit codes: 0 ended by a signal, 1 failed, 64 wrong usage.
+            """
+    )
+
+    @OptionGroup var records: RecordOptions
+
+    @Option(name: .customLong("run"), help: "The run; by default the last one.")
+    var runID: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "HOST:PORT to serve the page at; by default port 7420 of this machine.",
+            valueName: "address"
+        )
+    )
+    var listen: String?
+
+    func run() async throws {
+        try await Failures.reporting {
+            let place = records.place
+            let reader = try BoardReader(try place.file(), run: runID, place: place, time: SystemTime())
+            try await reader.open()
+            let board = try await BoardService.open(reader, at: listen)
+            try await untilSignalled([{ try await board.run() }]) {
+                Console.note("evenkeel: open \(board.link) in a browser; Ctrl-C ends the page, not the run")
+            }
+        }
+    }
+}

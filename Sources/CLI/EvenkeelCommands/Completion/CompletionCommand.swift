@@ -1,0 +1,22 @@
+import ArgumentParser
+
+struct CompletionCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "completion",
+        abstract: "Prints the completion script for a shell.",
+        discussion: """
+              evenkeel completion zsh > ~/.zfunc/_evenkeel
+              source <(evenkeel completion bash)
+            """
+    )
+
+    @Argument(help: "bash, zsh or fish.")
+    var shell: String
+
+    func run() throws {
+        guard let shell = CompletionShell(rawValue: shell) else {
+            throw ValidationError("\(shell): is not a supported shell: name bash, zsh or fish")
+        }
+        Console.output(Evenkeel.completionScript(for: shell) + "\n")
+    }
+}

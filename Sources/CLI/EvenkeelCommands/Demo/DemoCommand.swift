@@ -1,0 +1,139 @@
+import ArgumentParser
+import Config
+import Foundation
+import Simulation
+import Storage
+import Support
+import UnixSignals
+
+extension PolicySettings.Pace: ExpressibleByArgument {}
+
+struct DemoCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "demo",
+        abstract: "Upgrades a simulated cluster of 12 nodes in 3 zones, with real SSH, and leaves nothing behind.",
+        discussion: """
+            Starts a simulated cluster and an SSH server, both on loopback addresses only, then plans the upgrade, \
+            runs it and reports. Takes a minute or two. One of the machines is slow: the others do not wait for it.
+
+              evenkeel demo
+              evenkeel demo --pace wave          to see the difference
+              evenkeel demo --state-dir demo
+              evenkeel report --state-dir demo --output html > report.html
+
+            With --swarm it reboots the hosts of a real Docker Swarm instead, on separate Docker engines. That takes \
+            about five minutes, and needs root and Docker:
+
+              sudo evenkeel demo --swarm
+            """
+    )
+
+    @Option(help: "Seed for the simulation: another number gives another cluster.")
+    var seed: UInt64 = 1
+
+    @Option(help: "When nodes start: eager or wave, as for `evenkeel run --pace`.")
+    var pace: PolicySettings.Pace?
+
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp(
+            "Keep the run's record in this folder, for `evenkeel report --state-dir FOLDER`.",
+            valueName: "folder"
+        )
+    )
+    var keep: String?
+
+    @Flag(help: "Use a real Docker Swarm on this machine instead.")
+    var swarm = false
+
+    @OptionGroup var verbosity: VerbosityOptions
+
+    func validate() throws {
+        if swarm, keep != nil {
+            throw ValidationError("--state-dir: the demo of a swarm keeps no record: remove this option")
+        }
+    }
+
+    func run() async throws {
+        try await Failures.reporting {
+            if swarm { return try await SwarmDemo(runOptions: runOptions + LogDestination.childArguments).run() }
+            let record = keep.map { URL(fileURLWithPath: $0).path }
+            if let record { try await Self.refuseOpenRun(in: record) }
+            let folder = try DemoFolder()
+            defer { folder.remove() }
+            let sshd = try await DemoSSHServer.prepare(in: folder, addresses: (1...12).map { "127.0.77.\($0)" })
+            let server = PracticeServer(
+                cluster: .demo(seed: seed, startingAt: SystemTime().now),
+                speed: 2
+            )
+            let tour = DemoTour(folder: folder, record: record, runOptions: runOptions)
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                defer { group.cancelAll() }
+                group.addTask { try await server.run() }
+                group.addTask { try await sshd.run() }
+                group.addTask { try await DemoMachines(server: server, folder: folder).live() }
+                group.addTask { try await Self.interruption(keeping: record) }
+                try folder.write(try await server.kubeconfig(), to: "kubeconfig")
+                try folder.writeSettings(port: sshd.port)
+                group.addTask { try await tour.walk() }
+                // The tour, unless something that it needs ends before.
+                try await group.next()
+            }
+        }
+    }
+
+    private var runOptions: [String] {
+        let volume = verbosity.level == .quiet ? ["--quiet"] : verbosity.level == .verbose ? ["--verbose"] : []
+        return (pace.map { ["--pace", $0.rawValue] } ?? []) + volume
+    }
+
+    /// An interrupted demo leaves a run whose cluster is gone: it cannot be resumed, and would keep a new one from starting.
+    private static func refuseOpenRun(in record: String) async throws {
+        guard let journal = tryOrLog({ try RecordPlace(state: record).journal() }),
+            let last = try await journal.runs().first
+        else {
+            return
+        }
+        let story = try await RunStory.read(last, from: journal, isLast: true)
+        if [.finished, .aborted].contains(story.state) { return }
+        throw CommandFailure(
+            "--state-dir \(record): its last run has not come to its end: name another folder, or remove this one",
+            code: .usage
+        )
+    }
+
+    /// Ends the demo as a failure would, so that nothing is left behind.
+    static func interruption(keeping record: String?) async throws {
+        for await _ in await UnixSignalsSequence(trapping: endingSignals) {
+            let left = record.map { "the simulated cluster is gone, and only the record in \($0) is left" }
+            throw CommandFailure("interrupted: \(left ?? "the demo leaves nothing behind")", code: .interrupted)
+        }
+    }
+}
+
+/// The commands that a person would type, and what they answer.
+struct DemoTour: Sendable {
+    let folder: DemoFolder
+    /// The folder that the run's record is kept in; nil if it goes with the demo.
+    let record: String?
+    let runOptions: [String]
+
+    func walk() async throws {
+        Console.note("A simulated cluster of 12 nodes in 3 zones is up. This is what you would type:\n")
+        let target = ["--to", "1.36.2", "--playbook", "upgrade.yaml", "--max-out", "3"]
+        let state = record.map { ["--state-dir", $0] } ?? []
+        try await step(["plan", "upgrade"] + target + state + ["--save", "plan.json"])
+        try await step(["run", "plan.json", "--board"] + runOptions + state)
+        try await step(["report", "--output", "json"] + state, into: "report.json")
+        try folder.judge()
+        if let record { Console.note("\nThe record is kept: \(ShellWords.command(["report", "--state-dir", record]))") }
+    }
+
+    private func step(_ arguments: [String], into file: String? = nil) async throws {
+        if file == nil { Console.note("$ \(ShellWords.command(arguments))") }
+        let output = file.map(folder.path)
+        let words = LogDestination.childArguments + arguments
+        let succeeded = try await Subprogram.evenkeel(words, in: folder.root, output: output)
+        if !succeeded { throw CommandFailure("the demo ended early: evenkeel \(arguments[0]) failed") }
+    }
+}

@@ -1,0 +1,29 @@
+import Foundation
+import Simulation
+
+/// Reboots the hosts of a Docker Swarm one after another: real engines and real SSH, on this machine alone.
+struct SwarmDemo {
+    let runOptions: [String]
+
+    func run() async throws {
+        let path = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").map(String.init)
+        if let obstacle = EngineLab.obstacle(user: geteuid(), path: path + ["/usr/sbin", "/sbin"]) {
+            throw CommandFailure("no swarm can run here: \(obstacle)")
+        }
+        let folder = try DemoFolder()
+        defer { folder.remove() }
+        try EngineLab.write(to: folder.root)
+        let tour = [folder.path("tour.sh"), Subprogram.ownPath] + runOptions
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            defer { group.cancelAll() }
+            group.addTask { try await DemoCommand.interruption(keeping: nil) }
+            group.addTask {
+                let arguments = ["run", "--workers", "1", "--"] + tour
+                if try await !Subprogram.show(folder.path("swarm.sh"), arguments, in: folder.root) {
+                    throw CommandFailure("the demo ended early: its last lines say why")
+                }
+            }
+            try await group.next()
+        }
+    }
+}

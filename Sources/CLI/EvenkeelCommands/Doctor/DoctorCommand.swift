@@ -1,0 +1,72 @@
+import ArgumentParser
+import BackendAPI
+import ClusterModel
+import Config
+import NodeAccess
+import Planning
+import Reporting
+import Support
+
+struct DoctorCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "doctor",
+        abstract: "Finds what would go wrong in maintenance, and before the next releases of Kubernetes.",
+        discussion: """
+            Nothing is changed. Each finding comes with its numbers and a fix. With --ssh it also logs in to the nodes \
+            and checks disk space, clocks, certificates and kubelet arguments. On control-plane nodes it checks etcd: \
+            its members, leader, alarms and database.
+
+              evenkeel doctor
+              evenkeel doctor --ssh
+              evenkeel doctor --output json
+
+            Exit codes: 0 nothing is broken, though there may be warnings; 1 something is broken.
+            """
+    )
+
+    @Option(help: "text or json.")
+    var output: OutputFormat = .text
+
+    @Flag(help: "Log in to the nodes too: disks, clocks, certificates, etcd.")
+    var ssh = false
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    func run() async throws {
+        try await Failures.reporting {
+            let settings = try site.settings()
+            let waivers = try Policy(settings.policy, file: site.file).waivers
+            var (cluster, system, report) = try await site.withBackend(settings) { backend in
+                var cluster = try await backend.snapshot()
+                let report = try await backend.health?.healthReport() ?? HealthReport(of: cluster)
+                if let found = try await backend.health?.configuration() { cluster.evidence.merge(found) }
+                return (cluster, backend.system, report)
+            }
+            let machines = ssh ? try await machines(of: cluster, settings) : nil
+            if let machines { cluster.evidence.merge(machines.evidence.evidence) }
+            var diagnosis = Diagnosis(of: cluster, in: system, report, waivers: waivers, at: SystemTime().now)
+            if let machines { diagnosis.look(at: machines, SystemTime().now) }
+            switch output {
+            case .json: Console.result(try Console.json(diagnosis))
+            case .text: Console.screen(Self.colored(VisibleText.of(diagnosis.text), color: Console.usesColor))
+            }
+            if diagnosis.findings.contains(where: { $0.severity == .broken }) {
+                throw ExitCode(ExitStatus.failed.rawValue)
+            }
+            if output == .text { Console.result("\nNext, make a plan:  evenkeel plan maintenance") }
+        }
+    }
+
+    /// What is broken in red, and warnings in yellow.
+    static func colored(_ text: String, color: Bool) -> String {
+        let styles: [(String, TextStyle)] = [("  BROKEN  ", .bad), ("  WARNING  ", .warning), ("  NOTE  ", .dim)]
+        return text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+            guard let (word, style) = styles.first(where: { line.hasPrefix($0.0) }) else { return String(line) }
+            return style.apply(to: word, color: color) + line.dropFirst(word.count)
+        }.joined(separator: "\n")
+    }
+
+    private func machines(of cluster: Cluster, _ settings: SiteSettings) async throws -> MachineReport {
+        try await MachineReport.read(try SSHAccess(settings, site).fleet(cluster.nodes), of: cluster)
+    }
+}

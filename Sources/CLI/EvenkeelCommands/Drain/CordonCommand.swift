@@ -1,0 +1,116 @@
+import ArgumentParser
+import Config
+import NodeAccess
+import Support
+
+struct CordonCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "cordon",
+        abstract: "Cordons nodes, and records you as the owner of the cordon.",
+        discussion: """
+            A cordon of another owner stays as it is. Nothing changes while a run is active.
+
+              evenkeel cordon worker-7 worker-8
+              evenkeel cordon worker-7 --dry-run
+            """
+    )
+
+    @Argument(help: "The nodes.")
+    var nodes: [String]
+
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp("The folder that runs are recorded in.", valueName: "folder"),
+        completion: .directory
+    )
+    var state: String?
+
+    @OptionGroup var change: ChangeOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    func run() async throws {
+        try await Failures.reporting {
+            let settings = try site.settings()
+            try await site.withBackend(settings) { backend in
+                let states = try await HandCordon(backend, dryRun: change.dryRun).cordon(nodes)
+                if !change.dryRun { await states.noteCordons(on: backend, settings, state: state) }
+                try Console.result(states, as: change.output, text: states.text)
+            }
+        }
+    }
+}
+
+struct UncordonCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "uncordon",
+        abstract: "Uncordons nodes, if the cordon is yours.",
+        discussion: """
+            A cordon belongs to the run or the person that set it. To remove the cordon of another owner, name that owner; a \
+            cordon from kubectl has none.
+
+              evenkeel uncordon worker-7
+              evenkeel uncordon worker-7 --owner run-20261125101500-a1b2c3
+              evenkeel uncordon worker-7 --owner none --dry-run
+
+            Exit codes: 0 all are schedulable; 1 some stay cordoned (the output names the owner), or still have the \
+            out-of-service taint.
+            """
+    )
+
+    @Argument(help: "The nodes.")
+    var nodes: [String]
+
+    @Option(
+        help: "Remove a cordon set by this owner (`none`: a cordon from kubectl). By default your own, USER@HOST."
+    )
+    var owner: String?
+
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp("The folder that runs are recorded in.", valueName: "folder"),
+        completion: .directory
+    )
+    var state: String?
+
+    @OptionGroup var change: ChangeOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    /// Nil for a cordon without an owner, which scripts may still call `nobody`.
+    private var wanted: String? { ["none", "nobody"].contains(owner) ? nil : owner ?? Operator.name }
+
+    func run() async throws {
+        try await Failures.reporting {
+            let settings = try site.settings()
+            try await site.withBackend(settings) { backend in
+                let steps = tryOrLog { try SSHAccess(settings, site) }.map {
+                    StepCheck($0, become: settings.ssh.become, sudoPassword: nil)
+                }
+                let hand = HandCordon(backend, dryRun: change.dryRun, steps: steps)
+                let states = try await hand.uncordon(nodes, of: wanted)
+                if !change.dryRun, let wanted {
+                    await states.note(in: wanted, on: backend, settings, state: state)
+                }
+                try Console.result(states, as: change.output, text: states.text)
+                let left = states.left
+                if !left.isEmpty {
+                    throw CommandFailure(
+                        "left cordoned: \(left.joined(separator: ", ")): name the owner of the cordon with --owner"
+                    )
+                }
+                if !states.busy.isEmpty {
+                    throw CommandFailure(
+                        "left cordoned, as a step still works there: \(states.busy.joined(separator: ", "))"
+                    )
+                }
+                let closed = states.closed
+                if !closed.isEmpty {
+                    throw CommandFailure(
+                        "no ordinary pod can run on \(closed.joined(separator: ", ")): the out-of-service taint is still there"
+                    )
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+import ArgumentParser
+import Config
+import Execution
+import NodeAccess
+import Reporting
+import Support
+
+struct DrainCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "drain",
+        abstract: "Drains one node within all PodDisruptionBudgets, and leaves it cordoned.",
+        discussion: """
+            Before the first eviction, the drain proves that every pod fits on another node. It waits for each \
+            replacement pod. If it fails, or you press Ctrl-C, the node is uncordoned again, unless it was cordoned \
+            before.
+
+              evenkeel drain worker-7 --dry-run
+              evenkeel drain worker-7 --timeout 10m
+              evenkeel drain worker-7 \\
+                --waive "bare-pod shop/debug until 2026-12-24: not needed"
+
+            Pods cannot terminate on a dead machine. If you prove with --powered-off or --off-check that it is off, \
+            Kubernetes 1.26 and later removes them: the drain sets the taint node.kubernetes.io/out-of-service until \
+            the pods are gone and their volumes are detached. A machine that still runs could write to the same \
+            volumes as the replacement pods. So a node that is Ready, or that answers over SSH, never counts as off.
+
+              evenkeel drain worker-7 \\
+                --off-check 'ipmitool -H "bmc-$NODE" power status | grep -q off'
+              evenkeel drain worker-7 --powered-off worker-7 --delete-node
+
+            Exit codes: 0 drained; 1 failed; 3 nothing was done because of obstacles, which are listed; 4 gave up safely; 130 \
+            interrupted safely.
+            """
+    )
+
+    @Argument(help: "The node to drain.")
+    var node: String
+
+    @Flag(help: "Say pod by pod what would happen, and why; nothing is changed.")
+    var dryRun = false
+
+    @OptionGroup var options: DrainOptions
+
+    @OptionGroup(title: "Powered-off node") var off: OffOptions
+
+    @Flag(help: "Delete the Node object at the end, if the powered-off machine will not return.")
+    var deleteNode = false
+
+    @Option(help: "text or json: what is printed at the end.")
+    var output: OutputFormat = .text
+
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp(
+            "The folder that drains are recorded in; by default one for each cluster in the user's state folder.",
+            valueName: "folder"
+        ),
+        completion: .directory
+    )
+    var state: String?
+
+    @OptionGroup var verbosity: VerbosityOptions
+
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    func validate() throws {
+        if deleteNode, !off.isAsked {
+            throw ValidationError("--delete-node: is for a machine that is off: add --powered-off or --off-check")
+        }
+        if !dryRun, !snapshot.cluster.isEmpty {
+            throw ValidationError("--snapshot: a snapshot cannot be drained: add --dry-run, or remove this option")
+        }
+        if off.isAsked, !snapshot.cluster.isEmpty {
+            throw ValidationError("--snapshot: cannot be used for a powered-off node: remove this option")
+        }
+    }
+
+    func run() async throws {
+        try await Failures.reporting {
+            let settings = try site.settings()
+            if snapshot.cluster.isEmpty {
+                let given = options.allowed.flags.systemOptions + off.systemOptions + site.systemOptions
+                try site.requireEffect(of: given, settings)
+            }
+            if off.isAsked { return try await drainOff(settings) }
+            let policy = try options.policy(over: settings.policy, file: site.file, at: SystemTime().now)
+            let drain = HandDrain(of: node, policy, settings.timeouts, limit: options.timeout)
+            if dryRun {
+                let forecast = try drain.forecast(on: try await snapshot.read(settings, at: site).cluster)
+                try Console.result(forecast, as: output, text: forecast.text)
+                if forecast.isBlocked { throw ExitCode(ExitStatus.nothingPlanned.rawValue) }
+                return
+            }
+            let outcome = try await site.withBackend(settings) { backend in
+                try await drain.run(on: backend, settings, state: state, verbosity.level)
+            }
+            switch outcome {
+            case .drained(let result):
+                let back = ShellWords.command(["uncordon", node] + site.words)
+                try Console.result(result, as: output, text: result.text(back))
+            case .blocked(let forecast):
+                try Console.result(forecast, as: output, text: forecast.text)
+                throw ExitCode(ExitStatus.nothingPlanned.rawValue)
+            }
+        }
+    }
+
+    /// A node whose machine is off.
+    private func drainOff(_ settings: SiteSettings) async throws {
+        let access = try SSHAccess(settings, site)
+        let drain = OffDrain(of: node, off.claim, deletesNode: deleteNode, access)
+        try await site.withBackend(settings) { backend in
+            if dryRun { return Console.result(try await drain.forecast(on: backend)) }
+            let limit = options.timeout ?? settings.timeouts.drain
+            let result = try await drain.run(on: backend, settings, state: state, limit: limit)
+            try Console.result(result, as: output, text: result.text)
+        }
+    }
+}

@@ -1,0 +1,36 @@
+import ArgumentParser
+import ClusterModel
+import Config
+import Planning
+
+/// What the operator allows for one node.
+struct DrainOptions: ParsableArguments {
+    @Option(
+        help:
+            "The timeout for evicting the pods and starting their replacements, for example 10m; by default timeouts.drain in the settings file.",
+        transform: Self.duration
+    )
+    var timeout: Duration?
+
+    @OptionGroup var allowed: PolicyOptions<DrainFlags>
+
+    /// Limits on how many nodes are out together are a campaign's: who drains a node by name has chosen.
+    func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> Policy {
+        var policy = try allowed.policy(over: settings, file: file, at: now)
+        policy.maxOut = .percent(100)
+        policy.perZone = nil
+        policy.pools = []
+        policy.oneZoneAtATime = false
+        policy.canary = nil
+        policy.steering = false
+        policy.rebalance = false
+        return policy
+    }
+
+    @Sendable private static func duration(_ text: String) throws -> Duration {
+        guard let duration = DurationText.parse(Substring(text)), duration > .zero else {
+            throw BadValue("write it as 90s, 10m or 1h30m, up to 8760h")
+        }
+        return duration
+    }
+}

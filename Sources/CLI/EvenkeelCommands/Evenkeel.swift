@@ -1,0 +1,127 @@
+package import ArgumentParser
+import Config
+import Foundation
+
+/// The command line's root.
+package struct Evenkeel: AsyncParsableCommand {
+    package static let configuration = CommandConfiguration(
+        commandName: "evenkeel",
+        abstract: "Upgrades, patches and reboots cluster nodes without breaking what runs on them.",
+        usage: "evenkeel <subcommand>",
+        discussion: """
+            First plan, then run, then report:
+
+              evenkeel plan maintenance --playbook playbooks/kernel-reboot.yaml \\
+                --save plan.json
+              evenkeel run plan.json
+              evenkeel report
+
+            Try it on a simulated cluster:
+
+              evenkeel demo
+
+            Exit codes: 0 done, 1 failed, 3 planned nothing, 4 halted safely, 5 a gate stayed closed, 6 some nodes were \
+            skipped (with --require-all), 64 wrong usage, 130 interrupted safely.
+            """,
+        version: Release.version,
+        groupedSubcommands: [
+            CommandGroup(
+                name: "Main",
+                subcommands: [
+                    InitCommand.self, PlanCommand.self, RunCommand.self, StatusCommand.self, ReportCommand.self,
+                ]
+            ),
+            CommandGroup(
+                name: "Plan",
+                subcommands: [
+                    DoctorCommand.self, VerifyCommand.self, RehearseCommand.self, StageCommand.self,
+                    PlaybookCommand.self,
+                ]
+            ),
+            CommandGroup(
+                name: "Run",
+                subcommands: [
+                    PauseCommand.self, ResumeCommand.self, SkipCommand.self, AbortCommand.self, BoardCommand.self,
+                    MaintainCommand.self, LockCommand.self,
+                ]
+            ),
+            CommandGroup(name: "Report", subcommands: [WatchCommand.self, HistoryCommand.self]),
+            CommandGroup(
+                name: "Single nodes",
+                subcommands: [
+                    DrainCommand.self, CordonCommand.self, UncordonCommand.self, InheritCommand.self, ExecCommand.self,
+                    FactsCommand.self,
+                ]
+            ),
+            CommandGroup(
+                name: "Closed sites",
+                subcommands: [
+                    SnapshotCommand.self, OrderCommand.self, BundleCommand.self, AgentCommand.self, SitesCommand.self,
+                ]
+            ),
+            CommandGroup(name: "Try and set up", subcommands: [DemoCommand.self, CompletionCommand.self]),
+        ]
+    )
+
+    /// Only the help and the shell completion use this property. `runToExit` parses the log options itself.
+    @OptionGroup(title: "Options of every command") var logOptions: LogOptions
+
+    package init() {}
+
+    /// The arguments of this process, with the log options apart.
+    static var arguments: (log: [String], others: [String]) {
+        LogOptions.split(Array(CommandLine.arguments.dropFirst()))
+    }
+
+    /// Runs what the command line says and ends the program with the exit code that belongs to it.
+    package static func runToExit() async -> Never {
+        do {
+            let words = FormerNames.renewed(arguments.others)
+            var command = try await asyncParseAsRoot(words)
+            if !arguments.log.isEmpty {
+                let options = try LogOptions.parse(arguments.log)
+                try await Failures.reporting { try options.startLog(command: commandPath(in: words)) }
+            }
+            if var command = command as? any AsyncParsableCommand {
+                try await command.run()
+            } else {
+                try command.run()
+            }
+            exit()
+        } catch let code as ExitCode {
+            exit(withError: code)
+        } catch  where exitCode(for: error).isSuccess {
+            Console.screen(HelpText.shortened(fullMessage(for: error)))
+            exit()
+        } catch {
+            // What the parser says of wrong usage takes one line, as every other failure does.
+            guard exitCode(for: error) == .validationFailure else { exit(withError: error) }
+            var words = message(for: error).split(whereSeparator: \.isNewline).joined(separator: " ")
+            if words.hasSuffix(".") { words.removeLast() }
+            let path = commandPath(in: arguments.others)
+            if path == [ExecCommand.configuration.commandName], !CommandLine.arguments.contains("--") {
+                words += ": what is to run there comes after --"
+            }
+            if let command = misspelt(behind: path) { words += ": did you mean `\(command)`?" }
+            Console.note("evenkeel: \(words): see `\((["evenkeel"] + path).joined(separator: " ")) --help`")
+            exit(withError: ExitCode(ExitStatus.usage.rawValue))
+        }
+    }
+
+    /// The command that somebody may have meant who typed one that is not there.
+    private static func misspelt(behind path: [String]) -> String? {
+        let arguments = Self.arguments.others.dropFirst(path.count)
+        guard path.isEmpty, let word = arguments.first, !word.hasPrefix("-") else { return nil }
+        return Suggestion.nearest(to: word, in: configuration.subcommands.compactMap { $0.configuration.commandName })
+    }
+
+    /// The subcommands that the arguments begin with.
+    private static func commandPath(in arguments: [String]) -> [String] {
+        var command: any ParsableCommand.Type = self
+        return arguments.prefix { word in
+            let child = command.configuration.subcommands.first { $0.configuration.commandName == word }
+            command = child ?? command
+            return child != nil
+        }
+    }
+}

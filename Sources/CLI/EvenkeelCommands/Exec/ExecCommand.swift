@@ -1,0 +1,87 @@
+import ArgumentParser
+import Foundation
+import NodeAccess
+import Support
+
+struct ExecCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "exec",
+        abstract: "Runs a command on all nodes, or on the addresses of a file.",
+        discussion: """
+            With a hosts file no cluster is needed. The words after -- go to the user's shell on each machine, as with \
+            ssh: quote what your local shell must not expand.
+
+              evenkeel exec --selector pool=gpu -- systemctl is-active kubelet
+              evenkeel exec --hosts-file hosts --user ops --identity key -- uname -r
+              evenkeel exec --hosts-file hosts --stdin inventory.sh -- sh -s
+
+            Exit codes: 0 the command succeeded on all machines, 1 it did not, 64 wrong usage, 130 interrupted.
+            """
+    )
+
+    @OptionGroup var hosts: HostOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    @Option(
+        help: "A file that the command reads on each machine; - for standard input. By default it reads nothing.",
+        completion: .file()
+    )
+    var stdin: String?
+
+    @Option(help: "text or json.")
+    var output: OutputFormat = .text
+
+    @Argument(parsing: .postTerminator, help: "The command and its arguments, after --.")
+    var command: [String] = []
+
+    func run() async throws {
+        try await Failures.reporting {
+            guard !command.isEmpty else {
+                throw CommandFailure(
+                    "there is no command: give it after --, as in `evenkeel exec -- uname -r`",
+                    code: .usage
+                )
+            }
+            let input = try input()
+            let fleet = try await hosts.fleet(site)
+            // As ssh does it, the words go to the user's shell there.
+            let text = command.joined(separator: " ")
+            let isText = output == .text
+            let outcomes = try await fleet.eachWatched { machine in
+                if isText { Self.show(CommandOutcome(machine)) }
+            } _: { shell, target in
+                try await shell.run(text, standardInput: input, on: target, timeout: fleet.timeout)
+            }
+            let lines = outcomes.map(CommandOutcome.init)
+            if !isText { Console.result(try Console.json(lines)) }
+            try outcomes.requireUninterrupted("a command that has begun may continue there")
+            let failed = lines.filter { !$0.succeeded }.count
+            if failed > 0 { throw CommandFailure("\(failed) of \(lines.count) failed") }
+        }
+    }
+
+    private func input() throws -> [UInt8] {
+        guard let stdin else { return [] }
+        if stdin == "-", hosts.hostsFile == "-" {
+            throw CommandFailure("--stdin - and --hosts-file -: only one of them can read standard input", code: .usage)
+        }
+        guard let data = try GivenFile.contents(of: stdin, takesInput: true, limit: GivenFile.largeLimit) else {
+            throw CommandFailure("\(stdin): cannot be read: give --stdin a file, or -")
+        }
+        return Array(data)
+    }
+
+    /// Each line of output behind its node's name.
+    private static func show(_ line: CommandOutcome) {
+        for text in (line.standardOutput ?? "").split(whereSeparator: \.isNewline) {
+            Console.result("\(line.node): \(text)")
+        }
+        for text in (line.standardError ?? "").split(whereSeparator: \.isNewline) {
+            Console.note("\(line.node): \(text)")
+        }
+        if let error = line.error { Console.note("\(line.node): \(error)") }
+        if let signal = line.signal { Console.note("\(line.node): killed by signal \(signal)") }
+        if let status = line.exitStatus, status != 0 { Console.note("\(line.node): exit status \(status)") }
+    }
+}

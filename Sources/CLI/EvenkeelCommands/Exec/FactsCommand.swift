@@ -1,0 +1,43 @@
+import ArgumentParser
+import NodeAccess
+import Support
+
+struct FactsCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "facts",
+        abstract: "Collects facts from the nodes: operating system, kernel, disks, clock, certificates.",
+        discussion: """
+              evenkeel facts --selector node-role.kubernetes.io/control-plane
+              evenkeel facts --hosts-file hosts --output json
+            """
+    )
+
+    @OptionGroup var hosts: HostOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    @Option(help: "text or json.")
+    var output: OutputFormat = .text
+
+    func run() async throws {
+        try await Failures.reporting {
+            let fleet = try await hosts.fleet(site)
+            let outcomes = try await fleet.eachWatched { shell, target in
+                try await shell.facts(of: target, timeout: fleet.timeout)
+            }
+            let lines = outcomes.map(MachineFacts.init)
+            switch output {
+            case .json: Console.result(try Console.json(lines))
+            case .text where lines.contains { $0.facts != nil }:
+                Console.result(FactsText(lines, now: SystemTime().now).text)
+            case .text: break
+            }
+            for line in lines {
+                if let error = line.error { Console.note("\(line.node): \(error)") }
+            }
+            try outcomes.requireUninterrupted("nothing was changed")
+            let failed = lines.filter { $0.facts == nil }.count
+            if failed > 0 { throw CommandFailure("\(failed) of \(lines.count) failed") }
+        }
+    }
+}

@@ -1,0 +1,51 @@
+import ArgumentParser
+import Rollout
+import Support
+
+struct HistoryCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "history",
+        abstract:
+            "Lists the runs and drains that are recorded on this machine, and shows what happened in one of them, or to a node.",
+        discussion: """
+              evenkeel history
+              evenkeel history show worker-3
+              evenkeel history show run-20260731090000-3fa9c1 --output json
+            """,
+        subcommands: [
+            HistoryListCommand.self, HistoryShowCommand.self, HistoryExportCommand.self, HistoryImportCommand.self,
+        ],
+        defaultSubcommand: HistoryListCommand.self
+    )
+}
+
+struct HistoryListCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list",
+        abstract: "Lists runs and drains, the newest first: who started each, with which plan, and its status.",
+        discussion: """
+              evenkeel history list --output json
+            """
+    )
+
+    @OptionGroup var records: RecordOptions
+
+    @Option(help: "text or json.")
+    var output: OutputFormat = .text
+
+    func run() async throws {
+        try await Failures.reporting {
+            var stories: [RunStory] = []
+            for journal in try records.place.journals() { stories += try await RunStory.all(in: journal) }
+            let list = RunList(stories)
+            switch output {
+            case .json: Console.result(try Console.json(list.entries))
+            case .text:
+                var style = ScreenStyle.ofTerminal(since: stories.map(\.record.startedAt).min() ?? SystemTime().now)
+                // A file has room for every column.
+                if Console.screenHeight == nil { style.width = 200 }
+                Console.screen(list.text(style))
+            }
+        }
+    }
+}

@@ -1,0 +1,54 @@
+import ArgumentParser
+import Foundation
+import Storage
+
+struct HistoryExportCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "export",
+        abstract: "Writes everything that was recorded as JSON Lines, to carry it out of a closed site.",
+        discussion: """
+            The export contains runs with all their entries, samples, and what `evenkeel watch` observed. It may \
+            contain the output of steps: protect it like the state folder.
+
+              evenkeel history export --state-dir /var/lib/evenkeel/site-a > site-a.jsonl
+
+            Exit codes: 0 done, 1 failed, 64 wrong usage.
+            """
+    )
+
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp("The folder that runs are recorded in.", valueName: "folder"),
+        completion: .directory
+    )
+    var state: String?
+
+    @Option(help: "The cluster's name, if runs on several clusters are recorded.")
+    var clusterName: String?
+
+    func run() async throws {
+        try await Failures.reporting {
+            let file = try StateFolder.existing(state: state, cluster: clusterName)
+            let journal =
+                FileManager.default.fileExists(atPath: file) ? try SQLiteJournal.openForReading(path: file) : nil
+            let seen = try ObservationFile.openForReading(path: ObservationFile.path(beside: file))
+            if journal == nil, seen == nil {
+                throw CommandFailure("nothing is recorded beside \(file): name another folder with --state-dir")
+            }
+            let counts = try await HistoryTransfer.export(
+                journal: journal,
+                observations: seen,
+                cluster: StateFolder.identity(of: StateFolder.folder(of: file))
+            ) { Console.output($0 + "\n") }
+            Console.note("evenkeel: exported \(counts.words)")
+        }
+    }
+}
+
+extension HistoryTransfer.Counts {
+    var words: String {
+        "\(runs) \(runs == 1 ? "run" : "runs"), \(entries) \(entries == 1 ? "entry" : "entries"), "
+            + "\(samples) \(samples == 1 ? "sample" : "samples") and "
+            + "\(observations) \(observations == 1 ? "observation" : "observations")"
+    }
+}

@@ -1,0 +1,55 @@
+import ArgumentParser
+import Foundation
+import Storage
+import Support
+
+struct HistoryImportCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "import",
+        abstract: "Imports a file from `evenkeel history export`; existing records are kept.",
+        discussion: """
+            Existing records do not change, so it is safe to import the same file again.
+
+              evenkeel history import customer-a.jsonl --state-dir ./customer-a
+
+            Exit codes: 0 done, 1 failed (nothing was imported), 64 wrong usage.
+            """
+    )
+
+    @Argument(help: "The exported file, or - for standard input.", completion: .file())
+    var file: String
+
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp("The state folder to import into.", valueName: "folder"),
+        completion: .directory
+    )
+    var state: String
+
+    @Option(help: "text or json: how the counts are printed.")
+    var output: OutputFormat = .text
+
+    func run() async throws {
+        try await Failures.reporting {
+            guard let data = try GivenFile.contents(of: file, takesInput: true, limit: GivenFile.largeLimit) else {
+                throw CommandFailure("\(file): there is no such file: name one that `evenkeel history export` wrote")
+            }
+            let path = try StateFolder.file(state: state, cluster: ClusterName(""))
+            var cluster: String?
+            let text = try PackedFile.unpacked(data)
+            // Texts in it may have the other line ends of Unicode.
+            let lines = String(decoding: text, as: UTF8.self).split { $0 == "\n" || $0 == "\r\n" }.lazy.map(String.init)
+            let counts = try await HistoryTransfer.import(
+                lines,
+                journal: SQLiteJournal.open(path: path),
+                observations: ObservationFile.open(path: ObservationFile.path(beside: path)),
+                check: { identity in
+                    try StateFolder.requireIdentity(identity, of: state)
+                    if let identity { cluster = identity }
+                }
+            )
+            try StateFolder.claim(path, for: cluster)
+            Console.result(output == .json ? try Console.json(counts) : "\(state) has, each once: \(counts.words)")
+        }
+    }
+}

@@ -1,0 +1,70 @@
+import ClusterModel
+import Planning
+import Reporting
+import Rollout
+
+/// All runs and drains that are recorded on this machine, the newest first.
+struct RunList {
+    struct Entry: Encodable, Sendable {
+        var run: String
+        var cluster: String
+        var startedAt: String
+        var startedBy: String
+        var plan: String
+        var state: RunStory.State
+        var reason: String?
+        var nodesDone: Int
+        var nodesTotal: Int
+        var lastEventAt: String?
+        /// `Upgrade to v1.36.2`
+        var title: String
+    }
+
+    let entries: [Entry]
+
+    init(_ stories: [RunStory]) {
+        entries = stories.sorted { $0.record.startedAt > $1.record.startedAt }.map(Self.entry)
+    }
+
+    private static func entry(_ story: RunStory) -> Entry {
+        let report = StatusReport(story)
+        return Entry(
+            run: report.run,
+            cluster: report.cluster,
+            startedAt: report.startedAt,
+            startedBy: report.startedBy,
+            plan: report.plan,
+            state: report.state,
+            reason: report.reason ?? abort(of: story),
+            nodesDone: report.nodesDone,
+            nodesTotal: report.nodesTotal,
+            lastEventAt: story.events.last.map { "\($0.at)" },
+            title: story.plan.campaign.title
+        )
+    }
+
+    /// Who gave the run up.
+    private static func abort(of story: RunStory) -> String? {
+        story.events.reversed().lazy.compactMap {
+            if case .aborting(let who) = $0.event { "aborted by \(who)" } else { nil }
+        }.first
+    }
+
+    /// A line for each.
+    func text(_ style: ScreenStyle) -> String {
+        if entries.isEmpty { return "no runs" }
+        var table = TextTable([
+            .left("BEGUN"), .left("WHAT"), .left("STATE"), .right("NODES"), .left("BY", isExtra: true),
+            .left("CLUSTER", isExtra: true), .left("WHY", mayShrink: true), .left("RUN"),
+        ])
+        for entry in entries {
+            let cells = [
+                Instant(text: entry.startedAt).map(style.clock.day) ?? entry.startedAt, entry.title, entry.state.words,
+                "\(entry.nodesDone) of \(entry.nodesTotal)", entry.startedBy, entry.cluster, entry.reason ?? "",
+                entry.run,
+            ]
+            table.add(cells.map { TextTable.Cell($0) })
+        }
+        return String(table.render(width: style.width, color: style.usesColor).dropLast())
+    }
+}

@@ -1,0 +1,102 @@
+import ArgumentParser
+import BackendAPI
+import ClusterModel
+import Config
+import Foundation
+import NodeAccess
+import Support
+
+struct InitCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "init",
+        abstract: "Reads your cluster and writes a settings file for it.",
+        discussion: """
+            Reads the cluster and logs in to its nodes once. It changes nothing there. If you do not say how to log \
+            in, it tries your user name, as `ssh NODE` does, and then root.
+
+              evenkeel init
+              evenkeel init --context prod --user ops
+              evenkeel init --swarm-via m1,m2,m3
+
+            Exit codes: 0 done, 1 failed, 64 wrong usage.
+            """
+    )
+
+    @Option(
+        name: [.customLong("file"), .customShort("o")],
+        help: ArgumentHelp("The file to write.", valueName: "file")
+    )
+    var output = "evenkeel.yaml"
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    func run() async throws {
+        try await Failures.reporting {
+            if FileManager.default.fileExists(atPath: output) {
+                throw CommandFailure(
+                    "\(output): is there already, and stays as it is: rename it, or name another file with --file",
+                    code: .usage
+                )
+            }
+            let settings = try site.settings()
+            let patience = Patience.ofTerminal(SystemTime())
+            let (cluster, name, system) = try await patience.during("reading the cluster") { [self] in
+                try await site.withBackend(settings) { (try await $0.snapshot(), $0.clusterName, $0.system) }
+            }
+            let login = try await login(to: cluster.nodes, settings)
+            var draft = SettingsDraft(
+                name: settings.cluster ?? name,
+                nodeZones: Set(cluster.nodes.compactMap(\.zone)).sorted(),
+                timeZone: TimeZone.current.identifier
+            )
+            (draft.kubeconfig, draft.context, draft.swarmManagers) = (site.kubeconfig, site.context, site.swarmVia)
+            (draft.user, draft.port, draft.identity) = (login.user, site.port, site.identity)
+            (draft.knownHosts, draft.jumps) = (site.knownHosts, site.jumps)
+            try write(draft.text)
+            Console.result(summary(of: cluster, system, login))
+        }
+    }
+
+    /// What was found, and the command that comes next.
+    private func summary(of cluster: Cluster, _ system: String, _ login: FoundLogin) -> String {
+        let version = cluster.serverVersion.map { " \($0)" } ?? ""
+        var lines = ["\(system)\(version), \(cluster.nodes.count.counted("node")). Settings are in \(output)."]
+        let reached = login.nodes - login.problems.count
+        if login.problems.isEmpty {
+            lines.append("Login works on all nodes.")
+        } else {
+            lines.append("Login works on \(reached) of \(login.nodes) nodes. Before you run a plan, repair this:")
+            lines += login.problems.prefix(5).map { "  \($0.node): \($0.reason)" }
+            if login.problems.count > 5 { lines.append("  and \(login.problems.count - 5) more nodes") }
+        }
+        let config = output == "evenkeel.yaml" ? "" : " --config \(ShellWords.quoted(output))"
+        let next = system == "Kubernetes" ? "evenkeel doctor --ssh\(config)" : "evenkeel plan maintenance\(config)"
+        return (lines + ["", "Next:  \(next)"]).joined(separator: "\n")
+    }
+
+    private func write(_ text: String) throws {
+        do { try Data(text.utf8).write(to: URL(fileURLWithPath: output), options: .withoutOverwriting) } catch {
+            throw CommandFailure("\(output): cannot be written: \(error.localizedDescription): name another file")
+        }
+    }
+
+    /// By the way that was asked for, or else by the first that opens most nodes.
+    private func login(to nodes: [Node], _ settings: SiteSettings) async throws -> FoundLogin {
+        let first = try await FoundLogin.attempt(
+            nodes,
+            try SSHAccess(settings, site),
+            user: site.user,
+            become: settings.ssh.become
+        )
+        guard site.user == nil, first.problems.count == nodes.count, !nodes.isEmpty else { return first }
+        var other = site
+        other.user = "root"
+        let second = try await FoundLogin.attempt(
+            nodes,
+            try SSHAccess(settings, other),
+            user: other.user,
+            become: settings.ssh.become
+        )
+        return second.problems.count < first.problems.count ? second : first
+    }
+}

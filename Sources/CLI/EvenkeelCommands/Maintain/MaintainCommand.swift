@@ -1,0 +1,132 @@
+import ArgumentParser
+import ClusterModel
+import Config
+import Execution
+import RemoteAgent
+import Storage
+import Support
+
+struct MaintainCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "maintain",
+        abstract: "Runs the maintenance from the settings file in each window, unattended.",
+        discussion: """
+            In each window it asks which nodes need the playbook, plans them, and runs the plan as `evenkeel run` \
+            does. The hooks for `blocked` receive each obstacle, with its fix. Every window ends with one outcome, \
+            which `evenkeel status` shows. After a failed node or `evenkeel pause`, nothing starts until a person has \
+            resumed or aborted the run. Clock and settings are read again every minute.
+
+              maintenance:
+                - playbook: os-patch
+                  windows: [Sat 01:00-05:00 Asia/Seoul]
+
+              evenkeel maintain --config evenkeel.yaml
+
+            With `deadMachines`, it also frees the pods of machines that are off, as `evenkeel drain --off-check` does.
+
+            To pause it, set `paused: true`. To skip a day, add it to `skip`. To skip a node, annotate it with \
+            evenkeel.io/hold.
+
+            Exit codes: 0 ended by a signal or with --once, 1 failed, 64 wrong usage.
+            """
+    )
+
+    @Flag(help: "Run the maintenance that is due now, and exit.")
+    var once = false
+
+    @Option(
+        help: ArgumentHelp(
+            "Serve /metrics and /healthz at this address, for example 127.0.0.1:9464.",
+            valueName: "address"
+        )
+    )
+    var metricsListen: String?
+
+    @OptionGroup var service: ServiceOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    /// The time between two messages to the hooks for `heartbeat`.
+    private static let heartbeatInterval: Duration = .seconds(300)
+
+    func run() async throws {
+        try await Failures.reporting {
+            let settings = try site.settings()
+            if settings.maintenance.isEmpty, settings.deadMachines == nil {
+                throw CommandFailure(
+                    "\(site.file): `maintenance` is missing: say what is to be done, and when",
+                    code: .usage
+                )
+            }
+            _ = try settings.schedule(settings.maintenance, of: site.file, from: WallClock().now)
+            let server = try metricsListen.map(MetricsServer.init)
+            let (tool, files) = try await tool(settings)
+            if tool.hooks(for: HookSettings.Moment.blocked.rawValue).isEmpty {
+                tool.log("no hook listens for `blocked`, so only this log and `evenkeel status` will tell of a failure")
+            }
+            let health = MaintenanceMetrics(files) { WallClock().now }
+            if once { return try await untilSignalled([{ try await lookOnce(with: tool) }]) }
+            let listener = try await server?.listen()
+            var works: [@Sendable () async throws -> Void] = [
+                { try await maintain(with: tool) }, { try await sendHeartbeats(through: tool, health) },
+            ]
+            works.append(DeadMachineWatch(site, tool.program, tool.site).watch)
+            if let listener { works.append { try await health.serve(listener) } }
+            try await untilSignalled(works)
+        }
+    }
+
+    /// A cluster that is away at the start is no reason to end: the hooks must hear of that.
+    private func tool(_ settings: SiteSettings) async throws -> (ProgramMaintenance, MaintenanceFiles) {
+        let name: ClusterName
+        do { name = try await site.withBackend(settings) { await ClusterName(of: $0, settings) } } catch {
+            Console.note("evenkeel: \(error)")
+            name = ClusterName(site.localClusterName(settings) ?? "cluster")
+        }
+        let live = LiveMaintenanceSite(site, settings, cluster: name, state: try service.runs(on: name))
+        let tool = ProgramMaintenance(try service.program(on: name, at: site), live) { [file = site.file] in
+            let settings = try live.settings()
+            return try settings.schedule(settings.maintenance, of: file, from: WallClock().now)
+        }
+        return (tool, live.files)
+    }
+
+    private func lookOnce(with tool: ProgramMaintenance) async throws {
+        try await DeadMachineWatch(site, tool.program, tool.site).look(once: true)
+        var maintenance = StandingMaintenance(tool, time: WallClock())
+        _ = try await maintenance.look()
+        await sendHeartbeat(through: tool)
+        if let failure = maintenance.failure { throw CommandFailure(failure) }
+    }
+
+    private func maintain(with tool: ProgramMaintenance) async throws {
+        var maintenance = StandingMaintenance(tool, time: WallClock())
+        var told: Instant?
+        while true {
+            let next = try await maintenance.look()
+            if let opening = maintenance.nextOpening, opening != told {
+                told = opening
+                tool.log(
+                    "the next window opens at \(LocalClock.system(from: opening).moment(opening, now: WallClock().now))"
+                )
+            }
+            // A pause must reach the cluster's record before this pod ends, so it is looked for every second.
+            let end = SystemTime().now + min(next.since(WallClock().now), StandingMaintenance.interval)
+            let known = tool.pauseRequest
+            while SystemTime().now < end, tool.pauseRequest == known {
+                try await SystemTime().sleep(until: min(end, SystemTime().now + .seconds(1)))
+            }
+        }
+    }
+
+    private func sendHeartbeats(through tool: ProgramMaintenance, _ health: MaintenanceMetrics) async throws {
+        while true {
+            if health.isAlive { await sendHeartbeat(through: tool) }
+            try await SystemTime().sleep(until: SystemTime().now + Self.heartbeatInterval)
+        }
+    }
+
+    private func sendHeartbeat(through tool: ProgramMaintenance) async {
+        await tool.sendHeartbeat(of: "evenkeel maintain", at: WallClock().now)
+    }
+}

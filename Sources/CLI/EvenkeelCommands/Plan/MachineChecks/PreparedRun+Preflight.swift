@@ -1,0 +1,54 @@
+import ClusterModel
+import Execution
+import NodeAccess
+import Planning
+import Support
+
+extension PreparedRun {
+    /// Runs the playbook's preflight on the machines that are still to come, and prints all findings by cause.
+    ///
+    /// - Parameter unreached: nodes where the SSH login or sudo failed.
+    /// - Returns: the nodes that stay in service, each with the reason.
+    /// - Throws: ``Terminal/CommandFailure`` where a new run must not begin: no node can be done, or an upgrade would stop
+    ///   half-way.
+    func preflight(
+        through shell: SSHNodeShell,
+        in cluster: Cluster,
+        without unreached: Set<String>,
+        isQuiet: Bool
+    ) async throws -> [String: String] {
+        let plan = choice.plan
+        let nodes = Set(plan.nodes).subtracting(begun).subtracting(prepared).subtracting(unreached)
+        let hasChecks = machines.jobs.atWork.contains { nodes.contains($0.target.node) && !$0.preflight.isEmpty }
+        if hasChecks, !isQuiet {
+            Console.note("evenkeel: checking \(nodes.count.counted("machine")), before any is cordoned")
+        }
+        let results = try await machines.preflight(
+            of: nodes,
+            in: plan.waves,
+            through: shell,
+            asksNeeded: hasChecks,
+            keepsUploads: true
+        )
+        let now = SystemTime().now
+        let findings = MachineFindings(results, of: playbook, in: cluster).findings.filter {
+            !plan.policy.waives(machineFinding: $0, at: now)
+        }
+        if !findings.isEmpty { Console.note(MachineFindingList(findings).text) }
+        let obstacles = Dictionary(grouping: findings.filter { $0.severity == .obstacle }) { $0.node ?? "" }
+        if obstacles.isEmpty { return [:] }
+        let isAnyLeft = results.contains { !$0.value.isIdle && obstacles[$0.key] == nil }
+        if choice.isNew, plan.campaign.installedVersion != nil || !isAnyLeft { throw Self.refusal(obstacles) }
+        return obstacles.mapValues { $0.map(\.message).joined(separator: "; ") }
+    }
+
+    /// Its one line has the first cause, because a hook or a log may get only this line.
+    private static func refusal(_ obstacles: [String: [Finding]]) -> CommandFailure {
+        let first = obstacles.min { $0.key < $1.key }.map { "\($0.key): \($0.value[0].message)" } ?? ""
+        return CommandFailure(
+            "the run has not begun, as \(obstacles.count.counted("machine")) did not pass the checks (\(first)): "
+                + "no node was cordoned; correct this and start again",
+            code: .nothingPlanned
+        )
+    }
+}

@@ -1,0 +1,27 @@
+import ClusterModel
+import Config
+import Execution
+import Planning
+import Rollout
+
+extension PlannedWindow {
+    /// In which maintenance windows the waves lie if the run begins now and each takes as long as it may; nil if
+    /// maintenance is always allowed, or nothing is planned.
+    static func all(
+        _ plan: Plan,
+        _ settings: SiteSettings,
+        on cluster: Cluster,
+        _ estimates: DurationEstimates
+    ) throws -> [PlannedWindow]? {
+        let schedule = try WindowSchedule(settings.windows, from: plan.createdAt)
+        if schedule.isAlwaysOpen || plan.waves.isEmpty { return nil }
+        let times = estimates.waves(of: plan, in: cluster)
+        let waves = zip(plan.waves, times).map { wave, time in
+            let soak = wave.isCanary ? plan.policy.canary?.soak ?? .zero : .zero
+            return (number: wave.number, time: Duration.seconds(time.high), soak: soak)
+        }
+        return WindowCalendar(schedule, waves: waves, from: plan.createdAt).openings.map {
+            PlannedWindow(opens: "\($0.start)", closes: "\($0.end)", waves: $0.waves)
+        }
+    }
+}

@@ -1,0 +1,25 @@
+import Config
+import Planning
+
+/// All that a plan runs on its nodes, for whoever answers for it: the playbook to the letter, and its inputs.
+struct PlaybookListing: Sendable {
+    private let playbook: AttachedPlaybook
+    private let hasFunctions: Bool
+
+    /// - Parameter hasFunctions: false only names the included files of shell functions, which are long.
+    init(_ playbook: AttachedPlaybook, hasFunctions: Bool = true) {
+        (self.playbook, self.hasFunctions) = (playbook, hasFunctions)
+    }
+
+    var lines: [String] {
+        var resolved = ResolvedPlaybookText(playbook.text)
+        for index in resolved.included.indices where !hasFunctions && resolved.included[index].path.hasSuffix(".sh") {
+            resolved.included[index].text = "# `evenkeel plan show --scripts` prints these functions."
+        }
+        let text = resolved.text.split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r\n" }
+        var lines = ["Each node gets the playbook \(playbook.file):", ""] + text.map { "    \($0)" }
+        if !playbook.inputs.isEmpty { lines.append("Its inputs:") }
+        lines += playbook.inputs.sorted { $0.key < $1.key }.map { "    \($0.key)=\($0.value)" }
+        return lines + ["Digest of the playbook and its inputs: \(playbook.digest)"]
+    }
+}

@@ -1,0 +1,56 @@
+import ClusterModel
+
+/// A file or an image that a plan needs at the site.
+struct RequiredFile: Codable, Hashable, Comparable, Sendable {
+    /// `file` or `image`.
+    let kind: String
+    let name: String
+    /// The version of the upgrade that needs it.
+    let version: String?
+    /// As the label `kubernetes.io/arch` has it.
+    let architecture: String?
+    /// How many nodes need it.
+    private(set) var nodes = 0
+    /// The nodes that cannot get it.
+    private(set) var missingOn: [String] = []
+
+    init(kind: String, name: String, version: String?, architecture: String?) {
+        (self.kind, self.name, self.version, self.architecture) = (kind, name, version, architecture)
+    }
+
+    mutating func add(node: String, isPresent: Bool) {
+        nodes += 1
+        if !isPresent { missingOn.append(node) }
+    }
+
+    static func < (one: Self, other: Self) -> Bool { one.order < other.order }
+
+    private var order: (Int, String, String, String, String) {
+        (version.flatMap { Version($0) }?.minor ?? 0, version ?? "", architecture ?? "", kind, name)
+    }
+
+    /// `v1.34.3, amd64`.
+    var group: String { [version, architecture].compactMap(\.self).joined(separator: ", ") }
+}
+
+extension [RequiredFile] {
+    /// The list of what to carry in. If the site has everything, only `--verbose` shows the list.
+    func lines(_ style: ScreenStyle) -> [String] {
+        if isEmpty { return [] }
+        let missing = count { !$0.missingOn.isEmpty }
+        if missing == 0, !style.isVerbose {
+            return ["The site has all \(count) files and images (--verbose lists them)."]
+        }
+        var lines = ["Files and images that this plan needs: the site lacks \(missing) of \(count)"]
+        var group = ""
+        for file in self {
+            if file.group != group { lines.append("  \(file.group)") }
+            group = file.group
+            let place = file.missingOn.count == 1 ? file.missingOn[0] : file.missingOn.count.counted("node")
+            lines.append(
+                file.missingOn.isEmpty ? "    present  \(file.name)" : "    MISSING  \(file.name) (on \(place))"
+            )
+        }
+        return lines
+    }
+}

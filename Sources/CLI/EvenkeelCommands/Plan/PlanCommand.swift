@@ -1,0 +1,229 @@
+import ArgumentParser
+import ClusterModel
+import Config
+import Planning
+
+struct PlanCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "plan",
+        abstract: "Shows a safe order for maintenance, the affected workloads, and the obstacles.",
+        discussion: """
+            Nothing is changed. Save the plan to run it:
+
+              evenkeel plan maintenance --playbook kernel-reboot --ssh --save plan.json
+              evenkeel run plan.json
+
+            Other plans:
+
+              evenkeel plan upgrade --to 1.36.2 --snapshot snapshot.json
+              evenkeel plan replace worker-7 --with worker-21
+            """,
+        subcommands: [PlanUpgrade.self, PlanService.self, PlanReplace.self, PlanShow.self]
+    )
+}
+
+/// Where an upgrade goes, and how.
+struct UpgradeOptions: ParsableArguments {
+    @Option(name: .customLong("to"), help: "The version to reach, for example 1.36.2.")
+    var target: String
+
+    @Option(
+        name: .customLong("through"),
+        help: ArgumentHelp(
+            "An intermediate version of the upgrade path, for example 1.35.6; give one for each minor version.",
+            valueName: "version"
+        )
+    )
+    var stops: [String] = []
+
+    @Flag(
+        help: """
+            Let workers skip minor versions where the Kubernetes version skew policy allows it. kubeadm, k3s and \
+            others do not support this officially.
+            """
+    )
+    var skipMinors = false
+
+    @Flag(
+        help: """
+            A trial: only the control plane gets the new version, and emulates the old one. Afterwards `evenkeel run \
+            --finish-upgrade` upgrades the whole cluster, or `evenkeel run --rollback` brings the old version back.
+            """
+    )
+    var trial = false
+}
+
+struct PlanUpgrade: PlanningCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "upgrade",
+        abstract: "Plans a Kubernetes upgrade of all nodes, control plane first.",
+        discussion: """
+            Nothing is changed. Save the plan to run it:
+
+              evenkeel plan upgrade --to 1.36.2 --max-out 10% \\
+                --playbook kubeadm-upgrade --ssh --save plan.json
+              evenkeel run plan.json
+
+            Across several minor versions, from 1.33:
+
+              evenkeel plan upgrade --to 1.36.2 --through 1.34.8 --through 1.35.6 \\
+                --playbook kubeadm-upgrade --ssh --save plan.json
+
+            The control-plane nodes go first, one at a time and through every minor. The workers follow.
+            """
+    )
+
+    @OptionGroup(title: "Upgrade") var upgrade: UpgradeOptions
+
+    @OptionGroup(title: "Plan") var options: PlanOptions
+
+    @OptionGroup(title: "Nodes") var selection: SelectionOptions
+
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlags>
+
+    @OptionGroup(title: "Output") var detail: PlanDetailOptions
+
+    @OptionGroup(title: "Skip nodes that are up to date") var need: NeedOptions
+
+    @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
+
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    func run() async throws {
+        try await Failures.reporting {
+            guard let version = Version(upgrade.target) else {
+                throw CommandFailure("--to \(upgrade.target): is not a version: write it as 1.36.2", code: .usage)
+            }
+            let stops = try UpgradeStops(upgrade.stops, before: version)
+            if upgrade.trial { return try await planTrial(of: version) }
+            try await plan(named: selection.skip.map { ("--skip", $0) }, selection: selection) {
+                var campaign = try selection.campaign(.upgrade(to: version), $0)
+                campaign.stops = stops.versions
+                campaign.skipsMinors = upgrade.skipMinors
+                return campaign
+            } refine: {
+                let notes = [stops.note(on: $0, in: $1), UpgradeStops.noteOnWorkers(of: $0, in: $1)]
+                for note in notes.compactMap(\.self) { Console.note("evenkeel: \(note)") }
+            }
+        }
+    }
+
+    private func planTrial(of version: Version) async throws {
+        if selection.selector != nil || !selection.skip.isEmpty || !upgrade.stops.isEmpty {
+            throw CommandFailure(
+                "--trial: takes the whole control plane, and one minor: remove --selector, --skip and --through",
+                code: .usage
+            )
+        }
+        try await plan(
+            named: [],
+            { Campaign(purpose: .service, skippedNodes: $0.policy.skip) },
+            refine: { campaign, cluster in try UpgradeTrial(to: version, on: cluster).apply(to: &campaign) }
+        )
+    }
+}
+
+struct PlanService: PlanningCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "maintenance",
+        abstract: "Plans to take every node, or a selection, out of service once: for a patch, a reboot, a repair.",
+        discussion: """
+            Nothing is changed. Without --selector, the plan covers all nodes.
+
+              evenkeel plan maintenance --playbook service-reboot --ssh \\
+                --selector pool=gpu --pool pool=gpu=1 --save plan.json
+              evenkeel plan maintenance --skip worker-3 \\
+                --waive "bare-pod shop/debug until 2026-12-24: not needed"
+              kubectl get nodes,pods,pdb,deploy,rs,sts,ds,rc,jobs,svc -A -o json |
+                evenkeel plan maintenance --snapshot -
+            """
+    )
+
+    @OptionGroup(title: "Plan") var options: PlanOptions
+
+    @OptionGroup(title: "Nodes") var selection: SelectionOptions
+
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlags>
+
+    @OptionGroup(title: "Output") var detail: PlanDetailOptions
+
+    @OptionGroup(title: "Skip nodes that are up to date") var need: NeedOptions
+
+    @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
+
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    /// `evenkeel maintain` names the nodes that have had their turn. Unlike those of `--skip`, they may be gone by now.
+    @Option(help: .hidden)
+    var served: [String] = []
+
+    func run() async throws {
+        try await Failures.reporting {
+            try await plan(named: selection.skip.map { ("--skip", $0) }, selection: selection) {
+                try selection.campaign(.service, $0)
+            } refine: { campaign, cluster in
+                campaign.skippedNodes = Set(campaign.skippedNodes + served.filter { cluster.node($0) != nil }).sorted()
+            }
+        }
+    }
+}
+
+/// What takes the node's place, and what becomes of its object.
+struct ReplacementOptions: ParsableArguments {
+    @Option(name: .customLong("with"), help: "The replacement node, if it has already joined the cluster.")
+    var replacement: String?
+
+    @Flag(help: "Delete the Node object once the node is drained; by default it stays, cordoned.")
+    var deleteNode = false
+}
+
+struct PlanReplace: PlanningCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "replace",
+        abstract: "Plans to drain one node for good; a node that is not Ready may be replaced too.",
+        discussion: """
+            Nothing is changed. The node does not come back, so the plan places no pods on it. Before the first \
+            eviction, the run copies its labels, taints and annotations to the replacement node. Facts about the \
+            machine itself, such as its host name, are not copied.
+
+              evenkeel plan replace worker-7
+              evenkeel plan replace worker-7 --with worker-21 --delete-node
+            """
+    )
+
+    @Argument(help: "The node to replace.")
+    var node: String
+
+    @OptionGroup(title: "Replacement") var replacing: ReplacementOptions
+
+    @OptionGroup(title: "Plan") var options: PlanOptions
+
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlags>
+
+    @OptionGroup(title: "Output") var detail: PlanDetailOptions
+
+    @OptionGroup(title: "Skip nodes that are up to date") var need: NeedOptions
+
+    @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
+
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    func run() async throws {
+        try await Failures.reporting {
+            let replacement = replacing.replacement
+            if node == replacement {
+                throw CommandFailure("--with \(node): a node cannot take its own place: name another", code: .usage)
+            }
+            let named = [("replace", node)] + (replacement.map { [("--with", $0)] } ?? [])
+            try await plan(named: named) { _ in
+                Campaign(purpose: .replace(node: node, with: replacement), deletesNode: replacing.deleteNode)
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+import ClusterModel
+import Config
+import Planning
+import Reporting
+import Support
+
+/// Makes the plan of a campaign, and proves it.
+struct PlanMaker: Sendable {
+    private let cluster: Cluster
+    private let settings: SiteSettings
+    private let playbook: ChosenPlaybook?
+    private let measured: MeasuredDurations
+    /// Checks the machines; nil for a plan without SSH.
+    var preflight: PlanPreflight?
+    /// What is known of the machines already.
+    var machineFindings: [Finding] = []
+
+    /// - Parameter measured: what earlier runs took.
+    init(
+        on cluster: Cluster,
+        _ settings: SiteSettings,
+        _ playbook: ChosenPlaybook?,
+        _ measured: MeasuredDurations
+    ) {
+        (self.cluster, self.settings, self.playbook, self.measured) = (cluster, settings, playbook, measured)
+    }
+
+    /// The plan, with what people want to know of it.
+    ///
+    /// - Parameter runOptions: by which a run reaches the same cluster, as they were typed.
+    /// - Throws: ``Ports/Objection`` for a plan that does not pass its own proof, or that the playbook cannot carry out.
+    func document(
+        of campaign: Campaign,
+        _ policy: Policy,
+        at now: Instant,
+        runOptions: [String]
+    ) async throws -> PlanDocument {
+        var estimates = measured.estimates()
+        estimates.drainLimit = settings.timeouts.drain / .seconds(1)
+        estimates.overlapsWaves = settings.policy.pace == .eager
+        var planner = CampaignPlanner(
+            cluster: cluster,
+            policy: accepting(ownCordonsIn: campaign, policy, at: now),
+            campaign: campaign,
+            playbook: playbook?.attached,
+            createdAt: now,
+            estimates: estimates
+        )
+        let patience = Patience.ofTerminal(SystemTime())
+        let fit = PlaybookFit(campaign, in: cluster)
+        let unmet = try playbook.map { try fit.findings(of: $0.playbook) } ?? []
+        planner.machineFindings = machineFindings + unmet
+        var best = try await patience.during("searching for the best order") { [planner] in planner.plan() }
+        try playbook?.checkVersions(of: best)
+        // The checks of a playbook that fits no node would only repeat that.
+        let fitsNoNode = best.waves.isEmpty && best.obstacles.contains { $0.rule == .playbookRequirement }
+        let checked = fitsNoNode ? nil : try await preflight?.check(best, playbook, in: cluster)
+        if let found = checked?.findings, !found.isEmpty {
+            planner.machineFindings += found
+            best = try await patience.during("searching for the best order") { [planner] in planner.plan() }
+        }
+        let plan = try await patience.during("proving the plan") { [planner, best] in
+            try planner.proven(best, on: cluster).knowingNodes(of: cluster)
+        }
+        var notes = try PlanNotes(
+            on: plan,
+            settings,
+            in: cluster,
+            estimates,
+            measured: measured.estimates(),
+            runOptions: runOptions
+        )
+        notes.machinesChecked = checked != nil
+        notes.requiredFiles = checked.flatMap { $0.requiredFiles.isEmpty ? nil : $0.requiredFiles }
+        if playbook == nil { notes.suggestedPlaybook = try fit.suggestion() }
+        return PlanDocument(plan: plan, notes: notes)
+    }
+
+    /// What a person has cordoned is no obstacle to a plan of theirs. Such a node stays cordoned afterwards.
+    private func accepting(ownCordonsIn campaign: Campaign, _ policy: Policy, at now: Instant) -> Policy {
+        var policy = policy
+        let own = cluster.nodes.filter { $0.unschedulable && $0.cordonOwner == Operator.name && campaign.includes($0) }
+        policy.waivers += own.map { .ownCordon(of: $0.name, by: Operator.name, expires: now + Self.ownCordonsHold) }
+        return policy
+    }
+
+    private static let ownCordonsHold: Duration = .seconds(30 * 86_400)
+}

@@ -1,0 +1,226 @@
+import ArgumentParser
+import ClusterModel
+import Config
+import NodeAccess
+import Planning
+import Reporting
+import Support
+
+/// Which nodes take part.
+struct SelectionOptions: ParsableArguments {
+    @Option(help: "Only nodes with these labels, as for kubectl.")
+    var selector: String?
+
+    @Option(help: "A node to skip. May be given several times, in addition to those in the settings file.")
+    var skip: [String] = []
+
+    func labelSelector() throws -> LabelSelector {
+        guard let selector else { return LabelSelector() }
+        guard let parsed = LabelSelector(text: selector) else {
+            throw CommandFailure(
+                "--selector \(selector): is not a label selector: write it as pool=gpu,!spot",
+                code: .usage
+            )
+        }
+        return parsed
+    }
+
+    /// Says so if no node has such labels.
+    func check(against cluster: Cluster) throws {
+        guard let selector else { return }
+        let check = SelectorCheck(text: selector, selector: try labelSelector(), cluster: cluster)
+        if let note = check.note { Console.note("evenkeel: \(note)") }
+    }
+
+    /// The campaign over the selection.
+    func campaign(_ purpose: Campaign.Purpose, _ settings: SiteSettings) throws -> Campaign {
+        Campaign(
+            purpose: purpose,
+            selector: try labelSelector(),
+            skippedNodes: Array(Set(settings.policy.skip + skip)).sorted()
+        )
+    }
+}
+
+/// What every plan takes, besides the cluster and the policy.
+struct PlanOptions: ParsableArguments {
+    @Option(
+        help: "The steps to run on each node: a playbook file, or a name from `evenkeel playbook list`.",
+        completion: .file()
+    )
+    var playbook: String?
+
+    @Flag(help: "Log in to the nodes too, and check that the playbook can succeed on each of them. Nothing is changed.")
+    var ssh = false
+
+    @Option(name: .customLong("input"), help: "A value for one of the playbook's inputs, as NAME=VALUE.")
+    var inputs: [String] = []
+
+    @Option(help: "Write the plan to this file, for `evenkeel run FILE`, and show it.", completion: .file())
+    var save: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Instead of the plan, show why this node is not in an earlier wave.",
+            valueName: "node"
+        )
+    )
+    var explain: String?
+
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp(
+            "The state folder with earlier runs, used to estimate durations; by default that of the cluster.",
+            valueName: "folder"
+        ),
+        completion: .directory
+    )
+    var state: String?
+}
+
+/// A command that plans. Its groups of options stand side by side, as a debug build checks a group again for each around it.
+protocol PlanningCommand: AsyncParsableCommand, Sendable {
+    var options: PlanOptions { get }
+    var detail: PlanDetailOptions { get }
+    var need: NeedOptions { get }
+    var sudo: SudoOptions { get }
+    var policy: PolicyOptions<PlanFlags> { get }
+    var snapshot: SnapshotOptions { get }
+    var site: SiteOptions { get }
+}
+
+extension PlanningCommand {
+    /// The way from the options to a proven plan.
+    ///
+    /// - Parameters:
+    ///   - named: nodes that options name, with the option's name.
+    ///   - refine: what is still to be said once the cluster is known.
+    func plan(
+        named: [(option: String, node: String)],
+        selection: SelectionOptions? = nil,
+        _ campaign: (SiteSettings) throws -> Campaign,
+        refine: (inout Campaign, Cluster) throws -> Void = { _, _ in }
+    ) async throws {
+        let settings = try site.settings()
+        let now = SystemTime().now
+        var chosen = try options.playbook.map { try ChosenPlaybook(file: $0, inputs: options.inputs) }
+        if options.ssh || need.onlyNeeded { try chosen?.readSecrets(from: settings.secrets) }
+        var campaign = try campaign(settings)
+        if snapshot.cluster.isEmpty {
+            try site.requireSystem(for: campaign.purpose, settings)
+            try site.requireEffect(of: self.policy.flags.systemOptions + site.systemOptions, settings)
+        }
+        let policy = try policy.policy(over: settings.policy, file: site.file, at: now)
+        let isUpgrade = campaign.targetVersion != nil
+        let patience = Patience.ofTerminal(SystemTime())
+        var (cluster, name) = try await patience.during("reading the cluster") { [self] in
+            try await snapshot.read(settings, at: site, forUpgrade: isUpgrade)
+        }
+        try settings.checkNodes(against: cluster, file: site.config)
+        for note in settings.notesOnObjectives(in: cluster, file: site.config) { Console.note("evenkeel: \(note)") }
+        try selection?.check(against: cluster)
+        for (option, node) in named + (options.explain.map { [("--explain", $0)] } ?? []) {
+            try NodeNames.check(node, given: option, in: cluster)
+        }
+        campaign.nodeNames = try chosen?.nodes(in: cluster)
+        try refine(&campaign, cluster)
+        if options.ssh, isUpgrade { cluster.evidence.merge(try await machineEvidence(of: cluster, campaign, settings)) }
+        let password = options.ssh || need.onlyNeeded ? try sudo.password(orFrom: settings.ssh.sudoPasswordFile) : nil
+        let needed = try await need.answers(of: campaign, chosen, settings, site, sudoPassword: password, in: cluster)
+        if !needed.idle.isEmpty {
+            Console.note("evenkeel: nothing is to be done on \(needed.idle.joined(separator: ", ")): skipped")
+            campaign.skippedNodes = Set(campaign.skippedNodes + needed.idle).sorted()
+        }
+        let measured = await PlanHistory(state: options.state, cluster: name, playbook: chosen?.attached).measured()
+        var maker = PlanMaker(on: cluster, settings, chosen, measured)
+        maker.machineFindings = needed.unknown
+        if options.ssh {
+            let access = try SSHAccess(settings, site)
+            maker.preflight = PlanPreflight(
+                access,
+                become: settings.ssh.become,
+                sudoPassword: password,
+                asksNeeded: !need.onlyNeeded
+            )
+        }
+        var document = try await maker.document(of: campaign, policy, at: now, runOptions: runOptions)
+        document.notes.upToDate = needed.idle.isEmpty ? nil : needed.idle
+        try show(document, on: cluster, measured)
+        if document.plan.waves.isEmpty, !document.plan.obstacles.isEmpty {
+            throw ExitCode(ExitStatus.nothingPlanned.rawValue)
+        }
+    }
+
+    /// How the kubelets and the control plane are set up. A machine that cannot be reached is named.
+    private func machineEvidence(
+        of cluster: Cluster,
+        _ campaign: Campaign,
+        _ settings: SiteSettings
+    ) async throws -> UpgradeEvidence {
+        let fleet = try await SSHAccess(settings, site).fleet(cluster.nodes.filter(campaign.includes))
+        return try await MachineEvidence.read(fleet).evidence
+    }
+
+    /// Those that the run needs as well.
+    private var runOptions: [String] {
+        site.words + sudo.words + (options.state.map { ["--state-dir", $0] } ?? [])
+    }
+
+    private func show(_ document: PlanDocument, on cluster: Cluster, _ measured: MeasuredDurations) throws {
+        if let save = options.save { try document.write(to: save) }
+        if let explain = options.explain, let explanation = PlanExplainer(document.plan, on: cluster).explain(explain) {
+            switch detail.output {
+            case .json: Console.result(try Console.json(ExplanationFile(explanation)))
+            case .text, .markdown, .html: Console.screen(ExplanationText(explanation).text(ScreenStyle.ofTerminal()))
+            }
+            return
+        }
+        let typed = snapshot.cluster.contains("-") ? nil : Evenkeel.arguments.others
+        let next = options.save.map { NextStep.run(file: $0, options: runOptions) } ?? .save(arguments: typed)
+        try detail.show(document, next, assumptions: measured.assumptions)
+    }
+}
+
+/// The forms of a plan.
+enum PlanFormat: String, ExpressibleByArgument, CaseIterable {
+    case text, json, markdown, html
+}
+
+/// How much of a plan is shown, and in which form.
+struct PlanDetailOptions: ParsableArguments {
+    @Flag(help: "Show everything: all waves, all names, notes, and how good the plan is.")
+    var verbose = false
+
+    @Flag(help: "List for each wave which pod goes where, and every PodDisruptionBudget that is used up.")
+    var moves = false
+
+    @Option(
+        help: """
+            text, json (the plan file that `evenkeel run` takes), or markdown or html for a change request.
+            """
+    )
+    var output: PlanFormat = .text
+
+    @Option(help: "The language of the html or markdown: en or ko.")
+    var language: ReportLanguage = .en
+
+    /// - Parameter assumptions: what the time was estimated from, where that is known.
+    func show(_ document: PlanDocument, _ next: NextStep, assumptions: String? = nil) throws {
+        let file = if case .run(let file, _) = next { file } else { nil as String? }
+        switch output {
+        case .json: return Console.result(try Console.json(document))
+        case .markdown: return Console.result(PlanPaper(document, file: file, language: language).markdown)
+        case .html: return Console.output(PlanPaper(document, file: file, language: language).html)
+        case .text: break
+        }
+        let screen = PlanScreen(
+            plan: document.plan,
+            notes: document.notes,
+            next: next,
+            style: .ofTerminal(isVerbose: verbose),
+            listsMoves: moves,
+            assumptions: assumptions
+        )
+        Console.screen(screen.text)
+    }
+}

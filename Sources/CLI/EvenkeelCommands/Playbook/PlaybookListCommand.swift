@@ -1,0 +1,28 @@
+import ArgumentParser
+import Config
+
+struct PlaybookListCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list",
+        abstract: "Lists the playbooks and shell functions that are built into the program.",
+        discussion: """
+            Every command that takes a playbook also takes these names.
+
+              evenkeel playbook list
+              evenkeel plan maintenance --playbook os-patch --ssh
+            """
+    )
+
+    @Option(help: "text or json.")
+    var output: OutputFormat = .text
+
+    func run() async throws {
+        try await Failures.reporting {
+            let catalog = try PlaybookCatalog()
+            switch output {
+            case .json: Console.result(try Console.json(catalog))
+            case .text: Console.result(catalog.text)
+            }
+        }
+    }
+}

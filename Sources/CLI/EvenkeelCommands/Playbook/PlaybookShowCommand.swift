@@ -1,0 +1,40 @@
+import ArgumentParser
+import Config
+import Execution
+
+struct PlaybookShowCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show",
+        abstract: "Shows what a playbook does on each kind of node, in order.",
+        discussion: """
+              evenkeel playbook show k3s-upgrade
+              evenkeel playbook show kernel.yaml --role worker --scripts
+              evenkeel playbook show kernel.yaml --output json
+            """
+    )
+
+    @Argument(help: "The playbook: a file, or a built-in name.", completion: .file())
+    var file: String
+
+    @Option(help: "Only this kind of node: firstControlPlane, controlPlane or worker.")
+    var role: PlaybookRole?
+
+    @Flag(help: "Show the scripts too.")
+    var scripts = false
+
+    @Option(help: "text or json.")
+    var output: OutputFormat = .text
+
+    func run() async throws {
+        try await Failures.reporting {
+            let playbook = try PlaybookFile(file).playbook
+            let picture = PlaybookPicture(playbook, roles: role.map { [$0] } ?? PlaybookRole.allCases)
+            switch output {
+            case .json: Console.result(try Console.json(picture))
+            case .text: Console.result(picture.text(withScripts: scripts))
+            }
+        }
+    }
+}
+
+extension PlaybookRole: ExpressibleByArgument {}

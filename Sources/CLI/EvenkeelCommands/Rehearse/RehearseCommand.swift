@@ -1,0 +1,198 @@
+import ArgumentParser
+import ClusterModel
+import Config
+import Execution
+import Planning
+import Reporting
+import Rollout
+import Simulation
+import Support
+
+struct RehearseCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "rehearse",
+        abstract:
+            "Simulates a plan many times on a copy of the cluster: duration, downtime, and the effect of node failures.",
+        discussion: """
+            Nothing is changed. Each simulated run has different faults: nodes are slow or do not come back, steps \
+            fail, image pulls are slow, the API server is unreachable, Evenkeel is killed. The same seed gives the \
+            same runs. The times come from earlier runs on this cluster, if there are any. The last lines of the \
+            result name each fault with its rate. With lost-node, a node does not return from its maintenance. With \
+            dead-node, a node fails by itself.
+
+              evenkeel rehearse plan.json
+              evenkeel rehearse plan.json --window 4h --require 95%
+              evenkeel rehearse plan.json --show-run 312
+              evenkeel rehearse plan.json --output html > rehearsal.html
+              evenkeel rehearse plan.json --fault failing-step=2% --fault dead-node=0%
+
+            Exit codes: 0 done, 1 failed or less than --require, 64 wrong usage.
+            """
+    )
+
+    @Argument(help: "A plan file from `evenkeel plan … --save FILE`.", completion: .file())
+    var plan: String
+
+    @Option(name: .customLong("runs"), help: "How many runs to simulate.")
+    var nights = 200
+
+    @Option(
+        help: "How long the maintenance may take, for example 4h; by default the shortest window in the settings file."
+    )
+    var window: String?
+
+    @Option(help: "Fail if less than this share of the runs finishes in time, for example 95%.")
+    var require: String?
+
+    @Option(name: .customLong("show-run"), help: "Show the log of the simulated run with this number.")
+    var night: Int?
+
+    @Option(help: "Seed for the simulation: another number gives different runs.")
+    var seed: UInt64 = 1
+
+    @Option(
+        name: .customLong("fault"),
+        help: ArgumentHelp(
+            "How often a fault happens, as NAME=PERCENT; may be given several times. "
+                + "Names: \(Fault.allCases.map(\.rawValue).joined(separator: ", ")).",
+            valueName: "fault"
+        )
+    )
+    var faults: [String] = []
+
+    @Flag(help: "Skip the suggestions and the test of single node failures: faster.")
+    var quick = false
+
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp(
+            "The state folder with earlier runs, used to estimate durations.",
+            valueName: "folder"
+        ),
+        completion: .directory
+    )
+    var state: String?
+
+    @Option(help: "text, json, or html (one file, for a browser).")
+    var output: RehearsalFormat = .text
+
+    @Option(help: "The language of the HTML page: en or ko.")
+    var language: ReportLanguage = .en
+
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    func run() async throws {
+        try await Failures.reporting {
+            guard (1...100_000).contains(nights) else {
+                throw CommandFailure("--runs \(nights): is out of range: 1 to 100000", code: .usage)
+            }
+            let wanted = try share()
+            let rates = try FaultRates(faults)
+            if night != nil, output == .html {
+                throw CommandFailure("--output html shows all runs: remove --show-run", code: .usage)
+            }
+            let plan = try PlanSource.read(self.plan).plan
+            if plan.waves.isEmpty {
+                throw CommandFailure("\(self.plan): has no node in it: there is nothing to simulate")
+            }
+            let settings = try site.settings()
+            let length = try windowLength(settings)
+            let patience = Patience.ofTerminal(SystemTime())
+            let (cluster, name) = try await patience.during("reading the cluster") { [self] in
+                try await snapshot.read(settings, at: site)
+            }
+            try Rehearsal.check(plan, on: cluster)
+            let measured = await PlanHistory(state: state, cluster: name, playbook: plan.playbook).measured()
+            let rehearsal = Rehearsal(
+                plan,
+                on: cluster,
+                NightConditions(times: measured.estimates(), rates: rates),
+                pace: settings.policy.pace == .eager ? .eager : .wave,
+                drainAhead: settings.policy.drainAhead,
+                seed: seed
+            )
+            if let night { return try show(rehearsal.night(night).record, plan) }
+            let (played, report) = try await patience.during(rehearsal.progress.text) { [self] in
+                await rehearsal.played(nights: nights, within: length, isQuick: quick)
+            }
+            try show(report, played, of: rehearsal, assuming: "\(measured.assumptions) \(rates.words)")
+            if let wanted, report.fits < wanted { throw ExitCode(ExitStatus.failed.rawValue) }
+        }
+    }
+
+    /// What shows a night of this rehearsal, without the night's number.
+    private var command: [String] {
+        ["rehearse", plan] + snapshot.cluster.flatMap { ["--snapshot", $0] } + site.words
+            + (state.map { ["--state-dir", $0] } ?? []) + (seed == 1 ? [] : ["--seed", "\(seed)"])
+            + faults.flatMap { ["--fault", $0] }
+    }
+
+    private func show(
+        _ report: RehearsalReport,
+        _ played: [Night],
+        of rehearsal: Rehearsal,
+        assuming assumptions: String
+    ) throws {
+        let text = RehearsalText(
+            report,
+            plan: ShellWords.quoted(plan),
+            command: ShellWords.command(command),
+            assumptions: assumptions,
+            width: Console.screenWidth,
+            usesColor: output == .text && Console.usesColor
+        )
+        switch output {
+        case .json: Console.result(try Console.json(report))
+        case .html: Console.screen(RehearsalPage(text, played, of: rehearsal, language: language).text)
+        case .text: Console.screen(text.text)
+        }
+    }
+
+    /// The same report as for a real run.
+    private func show(_ record: FleetRun.Record, _ plan: Plan) throws {
+        let end = record.events.last?.at ?? record.run.startedAt
+        let entry = Ledger.RunEntry(run: record.run, plan: plan, events: record.events, samples: record.samples)
+        let report = RunReport(entry, now: end)
+        if output == .text {
+            let lines = RunLines(scope: .nodes)
+            var refusals = Refusals()
+            for entry in record.events where !refusals.repeats(entry.event) {
+                let time = DurationLabel.text(.seconds(entry.at.since(record.run.startedAt).components.seconds))
+                for text in lines.shortTexts(for: entry.event) { Console.result("\(time)  \(text)") }
+            }
+            Console.result("")
+        }
+        try report.show(as: output == .json ? .json : .text)
+    }
+
+    private func share() throws -> Double? {
+        guard let require else { return nil }
+        guard case .percent(let percent)? = CountOrPercent(require), (0...100).contains(percent) else {
+            throw CommandFailure("--require \(require): is not a share: write it as 95%", code: .usage)
+        }
+        return Double(percent) / 100
+    }
+
+    private func windowLength(_ settings: SiteSettings) throws -> Double? {
+        guard let window else { return settings.windows.map(\.minutes).min().map { Double($0) * 60 } }
+        guard let length = DurationText.parse(window), length > .zero else {
+            throw CommandFailure(
+                "--window \(window): is not a duration: write it as 4h or 90m, up to 8760h",
+                code: .usage
+            )
+        }
+        return length / .seconds(1)
+    }
+}
+
+/// The forms of a rehearsal.
+enum RehearsalFormat: String, ExpressibleByArgument, CaseIterable {
+    case text, json, html
+}
+
+extension WindowSettings {
+    /// From its opening to its close.
+    fileprivate var minutes: Int { end > start ? end - start : end + 1440 - start }
+}

@@ -1,0 +1,45 @@
+import ArgumentParser
+import Config
+import Monitoring
+
+/// A Prometheus that knows when a workload was up.
+struct PrometheusOptions: ParsableArguments {
+    @Option(help: "The URL of a Prometheus server to query for the availability of workloads; needs --query.")
+    var prometheus: String?
+
+    @Option(
+        help: """
+            NAMESPACE/NAME=QUERY: the workload is up while every value of the query is at least 1. May be given \
+            several times.
+            """
+    )
+    var query: [String] = []
+
+    var isGiven: Bool { prometheus != nil || !query.isEmpty }
+
+    mutating func validate() throws {
+        if (prometheus == nil) != query.isEmpty { throw ValidationError("--prometheus and --query go together") }
+    }
+
+    /// What the settings name, and what the command line adds to it.
+    func series(_ settings: SiteSettings) throws -> PrometheusSeries {
+        var series = PrometheusSeries(named: settings.probes.filter { !$0.isActive }, authorities: settings.ca) {
+            Console.note("evenkeel: \($0)")
+        }
+        for text in query {
+            let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
+            guard parts.count == 2, parts[0].split(separator: "/").count == 2, let prometheus else {
+                throw CommandFailure("--query \(text): write it as NAMESPACE/NAME=QUERY", code: .usage)
+            }
+            series.asked.append(
+                ProbeSettings(
+                    workload: parts[0],
+                    name: parts[1],
+                    target: .prometheus(query: parts[1], server: prometheus, atLeast: 1),
+                    interval: .seconds(15)
+                )
+            )
+        }
+        return series
+    }
+}

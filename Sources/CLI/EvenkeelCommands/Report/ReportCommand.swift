@@ -1,0 +1,132 @@
+import ArgumentParser
+import Availability
+import ClusterModel
+import Config
+import Foundation
+import Reporting
+import Rollout
+import Storage
+import Support
+
+struct ReportCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "report",
+        abstract:
+            "Reports what was done and how it affected users: availability, downtime, MTTR, error budgets, time out of service.",
+        discussion: """
+            Reads what runs and `evenkeel watch` have recorded on this machine, not the cluster. Without a period, it reports \
+            on one run, by default the last one. Objectives come from the settings file.
+
+              evenkeel report
+              evenkeel report --run run-20260731090000-3fa9c1 --output json
+              evenkeel report --month 2026-10 --time-zone Asia/Seoul \\
+                --output html > october.html
+              evenkeel report --month 2026-10 --prometheus http://prometheus:9090 \\
+                --query 'shop/web=up{job="web"}'
+              evenkeel report --last 30d --workload 'shop/*' --output csv
+
+            Exit codes: 0 done, 1 failed, 64 wrong usage.
+            """
+    )
+
+    @OptionGroup var source: ReportSourceOptions
+
+    @Option(name: .customLong("run"), help: "The run; by default the last one.")
+    var runID: String?
+
+    @OptionGroup var period: PeriodOptions
+
+    @Option(help: "Only this workload: NAMESPACE/NAME; * stands for any characters.")
+    var workload: String?
+
+    @Option(help: "Only this node.")
+    var node: String?
+
+    @OptionGroup(title: "Prometheus") var prometheus: PrometheusOptions
+
+    @Option(help: "text, json, csv, html (one file, for a browser or a printer) or openmetrics (for Prometheus).")
+    var output: ReportFormat = .text
+
+    @Option(help: "The language of the HTML report: en or ko.")
+    var language: ReportLanguage = .en
+
+    mutating func validate() throws {
+        if runID != nil, period.isGiven {
+            throw ValidationError("--run and a period cannot be used together: give one of them")
+        }
+        if workload != nil, node != nil { throw ValidationError("--workload and --node: give one of them") }
+        if let workload, !workload.contains(where: { "/*?".contains($0) }) {
+            throw ValidationError("--workload \(workload): write it as NAMESPACE/NAME, for example shop/\(workload)")
+        }
+    }
+
+    func run() async throws {
+        try await Failures.reporting {
+            let now = SystemTime().now
+            let zone = try period.zone()
+            if period.isGiven || workload != nil || node != nil || output.needsLedger || prometheus.isGiven {
+                Console.output(try await ledgerText(at: now, in: zone))
+            } else {
+                try await showRun(at: now)
+            }
+        }
+    }
+
+    private func showRun(at now: Instant) async throws {
+        let file = try source.place.file()
+        let seen = ObservationFile.path(beside: file)
+        if !FileManager.default.fileExists(atPath: file), FileManager.default.fileExists(atPath: seen) {
+            throw CommandFailure(
+                "\(seen) holds what `evenkeel watch` saw, and no run: name a time, as in `evenkeel report --last 30d`"
+            )
+        }
+        let journal = try SQLiteJournal.openForReading(path: file)
+        let runs = try await journal.runs()
+        let record = try RecordPlace.pick(runID, of: runs, in: journal.file)
+        let plan = try ReportSource.plan(of: record)
+        let report = try await ReportSource.report(
+            on: record,
+            plan,
+            from: journal,
+            observationsBeside: file,
+            at: now,
+            isAtWork: record.id == runs.first?.id && RunLock.process(journal: file) != nil
+        )
+        try report.show(as: output == .json ? .json : .text)
+    }
+
+    private func ledgerText(at now: Instant, in zone: TimeZone) async throws -> String {
+        let asked = try period.period(zone, now: now)
+        let settings = try await source.place.settings()
+        let objectives = try await source.place.objectives(of: settings)
+        let series = try prometheus.series(settings)
+        var (ledger, chosen) = try await LedgerSource(source.place, now: now, series: series).ledger(
+            run: asked == nil ? .some(runID) : nil,
+            in: asked,
+            zone: zone,
+            lookingBack: max(
+                objectives.map(\.objective.window).max() ?? .zero,
+                (asked?.interval.duration ?? .zero) * 2.1
+            )
+        )
+        ledger.addressee = Addressee(customer: settings.report.customer, contract: settings.report.contract)
+        let report = ledger.report(
+            on: chosen,
+            after: asked.map(\.previous),
+            about: focus,
+            objectives: objectives
+        )
+        if node ?? workload != nil, report.nodes.isEmpty, report.workloads.isEmpty, report.probes.isEmpty {
+            let names = RecordedNames(in: ledger, upTo: now)
+            if let node { try names.check(node: node) }
+            if let workload { try names.check(workload: workload) }
+        }
+        return try output.render(report, language: language)
+    }
+
+    private var focus: ReportFocus {
+        if let node { return .node(node) }
+        guard let workload else { return .everything }
+        return .workloads(WorkloadPattern.matching(workload))
+    }
+}

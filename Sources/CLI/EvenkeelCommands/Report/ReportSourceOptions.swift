@@ -1,0 +1,23 @@
+import ArgumentParser
+
+/// Where what was written down lies, and what was promised.
+struct ReportSourceOptions: ParsableArguments {
+    @Option(
+        help:
+            "The settings file, for its objectives; by default evenkeel.yaml in the working folder, if it exists.",
+        completion: .file()
+    )
+    var config: String?
+
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp("The folder that runs are recorded in.", valueName: "folder"),
+        completion: .directory
+    )
+    var state: String?
+
+    @Option(help: "The cluster's name, if runs on several clusters are recorded.")
+    var clusterName: String?
+
+    var place: RecordPlace { RecordPlace(state: state, clusterName: clusterName, config: config) }
+}

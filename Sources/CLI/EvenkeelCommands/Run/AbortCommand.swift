@@ -1,0 +1,42 @@
+import ArgumentParser
+
+struct AbortCommand: LaunchingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "abort",
+        abstract: "Stops the last run for good, uncordons its nodes where that is safe, and lists the others.",
+        discussion: """
+            A node is uncordoned if no step has begun there, if its maintenance is done and it is Ready, or if every \
+            step that has begun has an `undo`, which then runs. Other nodes stay cordoned, and the output says why. If \
+            the run is still active, pause it first.
+
+              evenkeel pause --wait
+              evenkeel abort --config evenkeel.yaml
+
+            Exit codes: 0 all nodes are back, 4 some stay cordoned, 1 failed.
+            """
+    )
+
+    @Flag(help: "Abort a run whose machine or pod is gone, using the copy of the run in the cluster.")
+    var fromCluster = false
+
+    /// `evenkeel maintain` and the agent give up a waiting run whose entry has changed.
+    @Option(help: .hidden)
+    var maintenance: String?
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    @OptionGroup var options: LaunchOptions
+
+    @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
+
+    @OptionGroup(title: "Inputs and passwords") var sudo: SudoOptions
+
+    @OptionGroup var verbosity: VerbosityOptions
+
+    func run() async throws {
+        try await Failures.reporting {
+            let rules = try RuleOptions.parse(maintenance.map { ["--maintenance=\($0)"] } ?? [])
+            try await launch(fromCluster ? .abortFromCluster(TakeOverApproval(digest: nil)) : .abort, rules)
+        }
+    }
+}

@@ -1,0 +1,70 @@
+import ClusterModel
+import Config
+import Foundation
+import HTTP
+import Monitoring
+import Support
+
+/// Brings one message to one hook.
+struct HookDelivery: Sendable {
+    let time: any Timepiece
+    let authorities: String?
+    let note: @Sendable (String) -> Void
+
+    /// - Returns: whether the hook has taken it.
+    @discardableResult
+    func deliver(_ message: HookRunner.Message, to hook: HookSettings) async -> Bool {
+        let body: any Encodable = hook.body?.filled(with: message.values) ?? message
+        guard let json = tryOrLog({ try Console.json(body) }) else { return false }
+        var trouble = ""
+        for attempt in 0...hook.retries {
+            if attempt > 0 {
+                let delay = Duration.seconds(1 << min(attempt - 1, 4))
+                DebugLog.retry(
+                    "hook",
+                    attempt: attempt,
+                    delay: delay,
+                    reason: "the hook failed",
+                    ["event": "\(message.event)"]
+                )
+                guard (try? await time.sleep(until: time.now + delay)) != nil else { return false }
+            }
+            guard let failure = await failure(of: hook, json) else { return true }
+            trouble = failure
+        }
+        // It is named with what else is left.
+        if Task.isCancelled { return false }
+        note("evenkeel: a hook could not be notified of \(message.event): \(trouble)")
+        return false
+    }
+
+    private func failure(of hook: HookSettings, _ json: String) async -> String? {
+        do {
+            switch hook.target {
+            case .command(let script):
+                return try await LocalCommand.failure(of: script, variables: [:], input: json, timeout: hook.timeout)
+            case .webhook(let url):
+                let request = HTTPRequest(
+                    .POST,
+                    url,
+                    headers: [("Content-Type", "application/json")],
+                    body: Array(json.utf8),
+                    limit: hook.timeout,
+                    logLabel: HTTPLogLabel("hook")
+                )
+                let proxy = URL(string: url).flatMap {
+                    WebProxy.named(for: $0, in: ProcessInfo.processInfo.environment)
+                }
+                let client = HTTPClient(.asking(trusting: authorities, by: proxy))
+                let answer = try await client.exchange(request)
+                return answer.status < 300 ? nil : "\(url.urlOfServer) answers \(answer.status)"
+            }
+        } catch {
+            guard case .webhook(let url) = hook.target, let trouble = ConnectionTrouble(error, to: url.urlOfServer)
+            else {
+                return "\(error)"
+            }
+            return "\(trouble)"
+        }
+    }
+}

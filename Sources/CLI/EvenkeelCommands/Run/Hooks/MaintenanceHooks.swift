@@ -1,0 +1,57 @@
+import Config
+import Execution
+import Support
+
+/// Brings the notices of unattended maintenance to the hooks of the settings.
+struct MaintenanceHooks: Sendable {
+    /// By key. A key is stored with a notice, so it is a digest: the address of a webhook is often a secret.
+    private let hooks: [(key: String, settings: HookSettings)]
+    private let cluster: String
+    private let delivery: HookDelivery
+
+    /// - Parameter note: tells a person at the terminal, or the log.
+    init(
+        _ settings: SiteSettings,
+        cluster: String,
+        time: some Timepiece,
+        note: @escaping @Sendable (String) -> Void
+    ) {
+        hooks = settings.hooks.enumerated().map { index, hook in
+            let earlier = settings.hooks[..<index].count { $0.target == hook.target }
+            return ("\(PlanSource.digest(of: hook.target.identity).prefix(12))-\(earlier)", hook)
+        }
+        delivery = HookDelivery(time: time, authorities: settings.ca, note: note)
+        self.cluster = cluster
+    }
+
+    /// The keys of the hooks that listen for this event.
+    func keys(for event: String) -> [String] {
+        hooks.filter { $0.settings.moments.contains { $0.rawValue == event } }.map(\.key)
+    }
+
+    /// - Returns: whether the hook has taken the notice.
+    func deliver(_ notice: MaintenanceNotice, to key: String) async -> Bool {
+        guard let hook = hooks.first(where: { $0.key == key }) else { return false }
+        var message = HookRunner.Message(
+            event: notice.event,
+            run: "",
+            cluster: cluster,
+            at: "\(notice.at)",
+            text: notice.text
+        )
+        (message.maintenance, message.outcome) = (notice.maintenance, notice.outcome?.result.rawValue)
+        message.nodesDone = notice.outcome?.nodesDone
+        message.nodesTotal = notice.outcome.map { $0.nodesDone + $0.nodesLeft }
+        return await delivery.deliver(message, to: hook.settings)
+    }
+}
+
+extension HookSettings.Target {
+    /// Stored notices have the digest of this text, so it must never change.
+    fileprivate var identity: String {
+        switch self {
+        case .webhook(let url): "webhook(\(url.debugDescription))"
+        case .command(let command): "command(\(command.debugDescription))"
+        }
+    }
+}

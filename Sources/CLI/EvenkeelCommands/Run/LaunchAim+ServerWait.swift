@@ -1,0 +1,43 @@
+import BackendAPI
+import Execution
+import Rollout
+import Storage
+import Support
+
+extension LaunchAim {
+    /// The wait for the API, if this command continues a run that is recorded here. This reads only local files, because the
+    /// cluster may be down. Nil if there is no such run: then a wrong address is the likelier cause of an error.
+    ///
+    /// - Parameters:
+    ///   - state: the folder that was named with `--state-dir`.
+    ///   - cluster: the cluster's name; nil if only the cluster can tell it.
+    func serverWait(state: String?, cluster: String?) async -> ServerWait? {
+        for file in StateFolder.journals(state: state) {
+            // A journal that cannot be read is reported later, when the run opens it.
+            guard let story = await tryOrLog({ try await Self.lastRun(in: file) }), story.isStopped else { continue }
+            if state == nil, let cluster, story.record.cluster != cluster { continue }
+            if case .carryOut(let source) = self, source.text != story.record.plan { continue }
+            return ServerWait(run: story.record.id, steps: story.rollout.unfinishedSteps, time: SystemTime()) {
+                Console.note("evenkeel: \($0)")
+            }
+        }
+        return nil
+    }
+
+    private static func lastRun(in file: String) async throws -> RunStory? {
+        let journal = try SQLiteJournal.openForReading(path: file)
+        defer { tryOrLog { try journal.close() } }
+        guard let record = try await journal.runs().first else { return nil }
+        return try await RunStory.read(record, from: journal, isLast: true)
+    }
+}
+
+extension Rollout {
+    /// The step that each node in maintenance has reached.
+    fileprivate var unfinishedSteps: [String: String] {
+        nodes.reduce(into: [:]) { steps, node in
+            guard node.value.phase == .servicing else { return }
+            steps[node.key] = outline.steps[node.key]?.dropFirst(node.value.stepsDone).first
+        }
+    }
+}

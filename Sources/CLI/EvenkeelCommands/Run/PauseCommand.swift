@@ -1,0 +1,72 @@
+import ArgumentParser
+import Execution
+import Foundation
+import Storage
+import Support
+
+struct PauseCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "pause",
+        abstract: "Stops the run on this machine safely, as the first Ctrl-C does.",
+        discussion: """
+            Nodes in maintenance are finished, drained ones are uncordoned, and nothing new starts. `evenkeel resume` \
+            continues later. `evenkeel maintain` and the agent start nothing until then, also if their run was waiting for \
+            its next window.
+
+              evenkeel pause
+              evenkeel pause --wait
+
+            Exit codes: 0 the run got the request (with --wait: it has halted), 1 no run is active.
+            """
+    )
+
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp("The folder that runs are recorded in.", valueName: "folder"),
+        completion: .directory
+    )
+    var state: String?
+
+    @Option(help: "The cluster's name, if runs on several clusters are recorded.")
+    var clusterName: String?
+
+    @Flag(help: "Return once the run has halted.")
+    var wait = false
+
+    /// The agent names the order that pauses the run.
+    @Option(help: .hidden)
+    var by: String?
+
+    func run() async throws {
+        try await Failures.reporting {
+            let file = try StateFolder.existing(state: state, cluster: clusterName)
+            let files = MaintenanceFiles(in: StateFolder.folder(of: file))
+            guard let process = RunLock.process(journal: file) else {
+                return try await pauseWaitingRun(in: file, files)
+            }
+            try files.requestPause(by: by ?? Operator.name)
+            guard kill(pid_t(process), SIGTERM) == 0 else {
+                throw CommandFailure("cannot signal process \(process): \(String(cString: strerror(errno)))")
+            }
+            Console.result("process \(process) comes to a safe halt: watch it with `evenkeel status`")
+            let place = RecordPlace(state: state, clusterName: clusterName)
+            let commands = RunCommands(place: place, journal: file)
+            let standing = LiveStanding.read(beside: file, of: process)
+            for line in WorkLeft.lines(standing, commands, at: SystemTime().now) { Console.result("it \(line)") }
+            while wait, RunLock.process(journal: file) == process {
+                try await ContinuousClock().sleep(for: .milliseconds(200))
+            }
+        }
+    }
+
+    /// A run that its service would continue can be paused without a process.
+    private func pauseWaitingRun(in file: String, _ files: MaintenanceFiles) async throws {
+        let last = try await RunStory.last(in: file)?.summary
+        guard let last, case .stopped = last.state, try files.readRecord() != nil else {
+            let hint = files.lastLook == nil ? "" : "; to pause `evenkeel maintain`, set `paused: true` in its entry"
+            throw CommandFailure("no run is active on this machine: see `evenkeel status`\(hint)")
+        }
+        try files.requestPause(by: by ?? Operator.name)
+        Console.result("\(last.id) is paused: nothing starts until `evenkeel resume` or `evenkeel abort`")
+    }
+}

@@ -1,0 +1,62 @@
+import ArgumentParser
+
+struct ResumeCommand: LaunchingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "resume",
+        abstract: "Continues the last run where it stopped: after a pause, a halt, a crash or a power failure.",
+        discussion: """
+            The plan, the playbook's inputs and the --window are those of the run. Secrets come from --input-file, or you are asked for \
+            them. Failed steps are tried again, and finished ones are not repeated.
+
+              evenkeel resume
+              evenkeel resume --config evenkeel.yaml --input-file secrets.txt
+
+            If the machine that began the run is gone, another one can continue from the copy in the cluster, the \
+            ConfigMap kube-system/evenkeel-campaign. If the first machine comes back, it stops before it changes \
+            anything. Anyone who can edit that ConfigMap controls what runs on the nodes, so you must confirm its \
+            playbook first.
+
+              evenkeel resume --from-cluster --state-dir ~/taken-over
+
+            Exit codes are those of `evenkeel run`.
+            """
+    )
+
+    @Flag(help: "Take over the run of a machine that is gone, from its copy in the cluster.")
+    var fromCluster = false
+
+    @Option(
+        help: ArgumentHelp(
+            "With --from-cluster: continue only if the playbook has this digest, without a prompt. `evenkeel plan show --scripts` prints it.",
+            valueName: "sha256"
+        )
+    )
+    var playbookDigest: String?
+
+    @OptionGroup(title: "Follow the run") var serving: ServingOptions
+
+    @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
+
+    @OptionGroup(title: "Inputs and passwords") var sudo: SudoOptions
+
+    @OptionGroup(title: "Rules") var rules: RuleOptions
+
+    @OptionGroup(title: "Powered-off node") var off: OffOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    @OptionGroup var options: LaunchOptions
+
+    @OptionGroup var verbosity: VerbosityOptions
+
+    func validate() throws {
+        if playbookDigest != nil, !fromCluster { throw ValidationError("--playbook-digest: needs --from-cluster") }
+    }
+
+    func run() async throws {
+        try await Failures.reporting {
+            let takeOver = LaunchAim.takeOver(TakeOverApproval(digest: playbookDigest))
+            try await launch(fromCluster ? takeOver : .resume, rules, off: off, serving: serving)
+        }
+    }
+}

@@ -1,0 +1,105 @@
+import ArgumentParser
+import ClusterModel
+import Config
+import Execution
+import Planning
+
+struct RunCommand: LaunchingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "run",
+        abstract: "Runs a plan: cordon, drain, playbook over SSH, checks, uncordon, wave by wave.",
+        discussion: """
+            Before each wave, the plan is checked against the cluster as it is then. Ctrl-C stops safely: nodes in \
+            maintenance are finished, and the others are uncordoned. A second Ctrl-C stops each node after its current \
+            step. `evenkeel resume`, or the same plan again, continues where a run stopped. Another plan is refused \
+            until the run has ended.
+
+              evenkeel run plan.json --config evenkeel.yaml
+              evenkeel run plan.json --input-file secrets.txt --output json > report.json
+
+            If the plan replaces a node whose machine is off, its pods cannot terminate there. Kubernetes removes them \
+            once you prove that it is off:
+
+              evenkeel run plan.json --powered-off worker-7
+            """
+    )
+
+    @Argument(help: "A plan file from `evenkeel plan … --save FILE`.", completion: .file())
+    var plan: String?
+
+    @Flag(
+        help:
+            "Plan and run the rest of an upgrade that a trial began (`plan upgrade --trial`). After that, no rollback is possible."
+    )
+    var finishUpgrade = false
+
+    @Flag(help: "Roll the control plane back to the version that it had before the trial.")
+    var rollback = false
+
+    @OptionGroup(title: "Follow the run") var serving: ServingOptions
+
+    @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
+
+    @OptionGroup(title: "Inputs and passwords") var sudo: SudoOptions
+
+    @OptionGroup(title: "Rules") var rules: RuleOptions
+
+    @OptionGroup(title: "Powered-off node") var off: OffOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    @OptionGroup var options: LaunchOptions
+
+    @OptionGroup var verbosity: VerbosityOptions
+
+    func validate() throws {
+        guard [plan != nil, finishUpgrade, rollback].count(where: \.self) == 1 else {
+            throw ValidationError("name a plan file, or --finish-upgrade or --rollback after a trial")
+        }
+    }
+
+    private func source() async throws -> PlanSource {
+        if let plan { return try PlanSource.readForRun(plan) }
+        let settings = try site.settings()
+        try site.requireEffect(of: systemOptions, settings)
+        return try await site.withBackend(settings) { backend in
+            try await AfterTrial(kind: finishUpgrade ? .confirm : .back).plan(
+                on: backend,
+                settings,
+                waivers: try Policy(settings.policy, file: site.file).waivers,
+                state: options.state
+            )
+        }
+    }
+
+    /// No run is begun, so none can be said to have finished.
+    private func refuseEmpty(_ empty: Plan) throws {
+        let plan = plan ?? "the plan"
+        if empty.obstacles.isEmpty { return Console.note("evenkeel: \(plan) has no node in it: nothing is to be done") }
+        let nodes = Set(empty.obstacles.compactMap(\.node)).count
+        throw CommandFailure(
+            "\(plan): nothing could be planned, as obstacles block \(nodes.counted("node")): fix what "
+                + "`evenkeel plan` names, and plan again",
+            code: .nothingPlanned
+        )
+    }
+
+    /// The servers of a control plane behave alike.
+    private func refuseHalf(_ trial: Plan) throws {
+        guard let missing = trial.missingServer else { return }
+        throw CommandFailure(
+            "the plan skips \(missing), and a trial needs the whole control plane: remove the obstacles that "
+                + "`evenkeel plan` names, and plan again",
+            code: .nothingPlanned
+        )
+    }
+
+    func run() async throws {
+        try await Failures.reporting {
+            let source = try await source()
+            if source.plan.waves.isEmpty { return try refuseEmpty(source.plan) }
+            try refuseHalf(source.plan)
+            try await launch(.carryOut(source), rules, off: off, serving: serving)
+        }
+    }
+}

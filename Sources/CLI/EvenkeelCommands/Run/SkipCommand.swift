@@ -1,0 +1,28 @@
+import ArgumentParser
+
+struct SkipCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "skip",
+        abstract: "Ends the work on one node, and lets the run continue with the others.",
+        discussion: """
+            Use it for a step that hangs, or a node that must stay as it is. A running step is stopped, and its `undo` \
+            runs. If no step has begun, the node is uncordoned. Otherwise it stays cordoned, and `evenkeel resume` \
+            tries it again later.
+
+              evenkeel skip worker-5
+
+            Exit codes: 0 the run continues without the node, 1 no run is active, or the node is done.
+            """
+    )
+
+    @Argument(help: "The node.")
+    var node: String
+
+    @OptionGroup var records: RecordOptions
+
+    func run() async throws {
+        try await Failures.reporting {
+            Console.result(try await NodeSkip(records.place).skip(node))
+        }
+    }
+}

@@ -1,0 +1,49 @@
+import ClusterModel
+import Foundation
+import Storage
+import Support
+
+/// A person's wish that the run which is at work does without a node, as a file in the state folder until the run takes it.
+struct SkipRequest: Codable, Hashable, Sendable {
+    var node: String
+    /// USER@HOST.
+    var who: String
+
+    private static let prefix = "skip."
+    private static let pause: Duration = .seconds(1)
+
+    init(node: String, who: String) { (self.node, self.who) = (node, who) }
+
+    /// Leaves the request beside the run's record.
+    ///
+    /// - Returns: the file, which is gone once the run has taken it.
+    func leave(beside journal: String) throws -> String {
+        let name = Self.prefix + UUID().uuidString
+        try StateFolder.write(try JSONEncoder().encode(self), as: name, beside: journal)
+        return "\(StateFolder.folder(of: journal))/\(name)"
+    }
+
+    /// Takes requests as they come, until the task is cancelled. Those for an earlier process are dropped.
+    static func follow(
+        beside journal: String,
+        time: any Timepiece,
+        _ take: @Sendable (SkipRequest) -> Void
+    ) async {
+        _ = taken(from: StateFolder.folder(of: journal))
+        while (try? await time.sleep(until: time.now + pause)) != nil {
+            for request in taken(from: StateFolder.folder(of: journal)) { take(request) }
+        }
+    }
+
+    private static func taken(from folder: String) -> [SkipRequest] {
+        let files = tryOrLog { try FileManager.default.contentsOfDirectory(atPath: folder) } ?? []
+        return files.filter { $0.hasPrefix(prefix) && UUID(uuidString: String($0.dropFirst(prefix.count))) != nil }
+            .sorted().compactMap { file in
+                let path = "\(folder)/\(file)"
+                defer { tryOrLog { try FileManager.default.removeItem(atPath: path) } }
+                return FileManager.default.contents(atPath: path).flatMap { data in
+                    tryOrLog { try JSONDecoder().decode(SkipRequest.self, from: data) }
+                }
+            }
+    }
+}

@@ -1,0 +1,44 @@
+import ArgumentParser
+import Support
+
+/// How scripts become root where sudo asks for a password.
+struct SudoOptions: ParsableArguments {
+    @Flag(help: "Prompt for the sudo password on the terminal, without echo.")
+    var askSudoPassword = false
+
+    @Option(
+        help: "A file that you own (mode 600) with the sudo password in its first line.",
+        completion: .file()
+    )
+    var sudoPasswordFile: String?
+
+    func validate() throws {
+        if askSudoPassword, sudoPasswordFile != nil {
+            throw ValidationError(
+                "--ask-sudo-password and --sudo-password-file cannot be used together: give one of them"
+            )
+        }
+    }
+
+    /// - Parameter file: the one of the settings.
+    func password(orFrom file: String?) throws -> String? {
+        if askSudoPassword {
+            guard SecretPrompt.canAsk else {
+                throw CommandFailure(
+                    "--ask-sudo-password: there is no terminal for the prompt: give --sudo-password-file",
+                    code: .usage
+                )
+            }
+            return try SecretPrompt.ask("password for sudo")
+        }
+        guard let file = sudoPasswordFile ?? file else { return nil }
+        let line = try PrivateFile.text(of: file, what: "password").split(
+            omittingEmptySubsequences: false,
+            whereSeparator: \.isNewline
+        ).first
+        guard let line, !line.isEmpty else {
+            throw Objection("\(file): its first line is empty: write the password there")
+        }
+        return String(line)
+    }
+}

@@ -1,0 +1,16 @@
+import ArgumentParser
+
+/// How much a command says while it is at work.
+struct VerbosityOptions: ParsableArguments {
+    @Flag(help: "Show no progress; results, warnings and failures only.")
+    var quiet = false
+
+    @Flag(help: "Also show every evicted pod, and the output of each step.")
+    var verbose = false
+
+    var level: Verbosity { quiet ? .quiet : verbose ? .verbose : .normal }
+
+    mutating func validate() throws {
+        if quiet, verbose { throw ValidationError("--quiet and --verbose cannot be used together: give one of them") }
+    }
+}

@@ -1,0 +1,104 @@
+import ArgumentParser
+import BackendAPI
+import ClusterModel
+import Config
+import Foundation
+import Support
+
+struct SnapshotCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "snapshot",
+        abstract: "Saves the cluster state that planning needs in one small file.",
+        discussion: """
+            Nothing is changed. `evenkeel plan --snapshot FILE` reads the file anywhere, without the cluster. It never holds \
+            Secrets, ConfigMaps, environment values or commands. Of images it holds only the names of those that are never \
+            pulled (imagePullPolicy: Never).
+
+            With --anonymous the file can leave a closed site: names, namespaces, addresses and label values are replaced. \
+            The plan stays the same. Keep the --names file at the site: it translates the answer back.
+
+              evenkeel snapshot --file site.json.gz
+              evenkeel snapshot --anonymous --names names.tsv -o site.json.gz
+              evenkeel snapshot --snapshot old.json --anonymous -o site.json.gz
+              evenkeel plan upgrade --to 1.36.2 --snapshot site.json.gz
+
+            Exit codes: 0 done, 1 failed, 64 wrong usage.
+            """
+    )
+
+    @Option(
+        name: [.customLong("file"), .customShort("o")],
+        help: ArgumentHelp("The file to write, or - for standard output.", valueName: "file")
+    )
+    var output = "evenkeel-snapshot.json.gz"
+
+    @Flag(help: "Replace names, addresses and label values, so that the file can leave the site.")
+    var anonymous = false
+
+    @Option(help: ArgumentHelp("Write each name and its replacement to this file.", valueName: "file"))
+    var names: String?
+
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    func run() async throws {
+        try await Failures.reporting {
+            if names != nil, !anonymous {
+                throw CommandFailure("--names: no names are replaced: add --anonymous", code: .usage)
+            }
+            let file = SnapshotFile(path: output)
+            let key = names.map { SnapshotFile(path: $0) }
+            if let key, key.path == file.path || key.isStandardOutput {
+                throw CommandFailure("--names \(key.path): name another file: it must stay at the site", code: .usage)
+            }
+            for file in [file, key].compactMap(\.self) { try file.check() }
+            let settings = try site.settings()
+            let patience = Patience.ofTerminal(SystemTime())
+            var taken = try await patience.during("reading the cluster") { [self] in
+                try await snapshot.take(settings, at: site)
+            }
+            let cluster = taken.cluster
+            let version = try snapshot.statedVersion()
+            if anonymous {
+                let (other, names) = try taken.anonymous()
+                let now = SystemTime().now
+                (taken, taken.namesReplacedAt) = (other, now)
+                try key?.write(Data(ReplacedNames(names, at: now).text.utf8), isSecret: true)
+            }
+            let data = try taken.file(serverVersion: version)
+            try file.write(data)
+            note(cluster, version, size: data.count)
+        }
+    }
+
+    private func note(_ cluster: Cluster, _ stated: Version?, size: Int) {
+        for note in cluster.notes { Console.note("note: \(note.message)") }
+        let version =
+            (stated ?? cluster.knownServerVersion).map { "Kubernetes \($0)" } ?? "no version of the API server"
+        Console.note(
+            "evenkeel: \(output == "-" ? "standard output" : output): \(cluster.nodes.count.counted("node")), "
+                + "\(cluster.pods.count.counted("pod")), \(version), \(ByteCount.text(UInt64(size)))"
+                + (anonymous ? ", names replaced" : "")
+        )
+    }
+}
+
+extension SnapshotOptions {
+    /// What these options name, ready to be saved.
+    func take(_ settings: SiteSettings, at site: SiteOptions) async throws -> any PortableSnapshot {
+        if !cluster.isEmpty { return try portableSnapshot(of: cluster) }
+        return try await site.withBackend(settings) { backend in
+            guard let source = backend.snapshots else {
+                throw CommandFailure(
+                    "evenkeel snapshot is only for Kubernetes, and this is \(backend.system): plan on the live cluster",
+                    code: .usage
+                )
+            }
+            var taken = try await source.portableSnapshot()
+            if let found = try await backend.health?.upgradeEvidence() { taken.evidence.merge(found) }
+            for missed in taken.evidence.missedChecks { Console.note("evenkeel: \(missed.message)") }
+            return taken
+        }
+    }
+}

@@ -1,0 +1,91 @@
+import ArgumentParser
+import BackendAPI
+import Config
+import Execution
+import NodeAccess
+
+struct StageCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "stage",
+        abstract: "Copies the files of a plan's playbook to the nodes, before maintenance starts.",
+        discussion: """
+            Files are stored in .evenkeel in the login user's home folder and compared by SHA-256. An interrupted upload \
+            continues where it stopped. `evenkeel run` does the same at its start; staging earlier saves that time in the \
+            maintenance window.
+
+              evenkeel stage plan.json --parallel 8 --rate 50M
+              evenkeel stage plan.json --input-file secrets.txt --output json
+
+            Exit codes: 0 every file is on every node, 1 one is not, 64 wrong usage, 130 interrupted.
+            """
+    )
+
+    @Argument(help: "A plan file from `evenkeel plan … --save FILE`.", completion: .file())
+    var plan: String
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
+
+    @OptionGroup(title: "Inputs and passwords") var sudo: SudoOptions
+
+    @Option(help: "How many nodes at once.")
+    var parallel = 16
+
+    @Option(help: "The upload limit in bytes per second, for all nodes together: 800k or 50M; by default unlimited.")
+    var rate: String?
+
+    @Option(help: "text or json.")
+    var output: OutputFormat = .text
+
+    @OptionGroup var verbosity: VerbosityOptions
+
+    func run() async throws {
+        try await Failures.reporting {
+            guard (1...10_000).contains(parallel) else {
+                throw CommandFailure("--parallel \(parallel): is out of range: 1 to 10000", code: .usage)
+            }
+            let limit = try rate.map { text in
+                guard let bytes = ByteCount.parse(text), bytes > 0 else {
+                    throw CommandFailure(
+                        "--rate \(text): is not a number of bytes: write it as 800k or 50M",
+                        code: .usage
+                    )
+                }
+                return bytes
+            }
+            let settings = try site.settings()
+            let source = try PlanSource.readForRun(plan)
+            let files = try PlannedFiles(of: source.plan, inputs.given(at: settings))
+            let access = try SSHAccess(settings, site)
+            let password = try sudo.password(orFrom: settings.ssh.sudoPasswordFile)
+            let cluster = try await site.withBackend(settings, access: access, sudoPassword: password) {
+                try await $0.snapshot()
+            }
+            try source.plan.requireOwnNodes(in: cluster)
+            let lines = try await files.stage(
+                in: cluster,
+                access,
+                become: settings.ssh.become,
+                sudoPassword: password,
+                parallel: parallel,
+                bytesPerSecond: limit,
+                note: verbosity.level == .quiet ? nil : Console.note
+            )
+            try Task.checkCancellation()
+            try show(lines)
+        }
+    }
+
+    private func show(_ lines: [StageLine]) throws {
+        switch output {
+        case .json: Console.result(try Console.json(lines))
+        case .text: for line in lines { Console.result(line.text) }
+        }
+        for line in lines { if let error = line.error { Console.note("\(line.node): \(error)") } }
+        let failed = lines.filter { $0.error != nil }.count
+        if failed > 0 {
+            throw CommandFailure("\(failed) of \(lines.count) nodes lack a file: fix that, and stage again")
+        }
+    }
+}

@@ -1,0 +1,122 @@
+import ArgumentParser
+import ClusterModel
+import Execution
+import Rollout
+import Storage
+import Support
+
+struct StatusCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "status",
+        abstract: "Shows the progress of a run and what it needs from you, also from another terminal.",
+        discussion: """
+            Reads only the state folder on this machine. It does not contact the run or the cluster.
+
+              evenkeel status
+              evenkeel status --watch            until the run ends or stops
+              evenkeel status --wait && evenkeel report
+
+            Exit codes: 0 the run is active or has ended, 4 it has stopped and can be resumed, 1 failed; with --wait \
+            or --watch also 1 if the run was aborted.
+            """
+    )
+
+    @OptionGroup var records: RecordOptions
+
+    @Option(name: .customLong("run"), help: "The run; by default the last one.")
+    var runID: String?
+
+    @Flag(help: "Refresh the status until the run ends or stops.")
+    var watch = false
+
+    @Flag(help: "Wait until the run ends or stops, then show it.")
+    var wait = false
+
+    @Flag(help: "List all nodes, also of a big cluster.")
+    var verbose = false
+
+    @Option(help: "text or json.")
+    var output: OutputFormat = .text
+
+    func validate() throws {
+        if watch, output == .json {
+            throw ValidationError("--watch draws on a terminal: use --wait with --output json")
+        }
+    }
+
+    func run() async throws {
+        try await Failures.reporting {
+            let maintenance = try maintenanceStatus()
+            if let maintenance, try await hasNoRun() { return try show(only: maintenance) }
+            let journal = try records.place.journal()
+            let runs = try await journal.runs()
+            let record = try RecordPlace.pick(runID, of: runs, in: journal.file)
+            let commands = RunCommands(place: records.place, journal: journal.file)
+            var story: RunStory
+            var view = StatusView()
+            while true {
+                story = try await RunStory.read(record, from: journal, isLast: record.id == runs.first?.id)
+                guard watch || wait, story.process != nil else { break }
+                if watch { view.draw(screen(story, commands)) }
+                try await SystemTime().sleep(until: SystemTime().now + .seconds(1))
+            }
+            view.erase()
+            let drained = await HandDrains.cordoned(beside: journal.file)
+            switch output {
+            case .json:
+                var report = StatusReport(story, commands, drained)
+                report.maintenance = maintenance
+                Console.result(try Console.json(report))
+            case .text:
+                let more = maintenance.map { [""] + $0.lines(.ofTerminal(), now: SystemTime().now) } ?? []
+                Console.screen((screen(story, commands, drained).lines + more).joined(separator: "\n"))
+            }
+            if story.isStopped { throw ExitCode(ExitStatus.halted.rawValue) }
+            if watch || wait, story.state == .aborted { throw ExitCode(ExitStatus.failed.rawValue) }
+        }
+    }
+
+    /// The journal of the folder that was named, or of the only cluster. It need not exist.
+    private func journalFile() throws -> String? {
+        if records.state != nil || records.clusterName != nil {
+            return try StateFolder.file(state: records.state, cluster: ClusterName(records.clusterName ?? ""))
+        }
+        let all = StateFolder.journals(state: nil)
+        return all.count == 1 ? all[0] : nil
+    }
+
+    private func maintenanceStatus() throws -> MaintenanceStatus? {
+        guard let file = try journalFile() else { return nil }
+        return try MaintenanceStatus(MaintenanceFiles(in: StateFolder.folder(of: file)), now: SystemTime().now)
+    }
+
+    private func hasNoRun() async throws -> Bool {
+        guard runID == nil, let file = try journalFile() else { return false }
+        return try await RunStory.last(in: file) == nil
+    }
+
+    /// A service that has never come as far as a run is the one that people must hear of most.
+    private func show(only maintenance: MaintenanceStatus) throws {
+        switch output {
+        case .json: Console.result(try Console.json(["maintenance": maintenance]))
+        case .text:
+            let lines = ["No run is recorded here.", ""] + maintenance.lines(.ofTerminal(), now: SystemTime().now)
+            Console.screen(lines.joined(separator: "\n"))
+        }
+    }
+
+    private func screen(
+        _ story: RunStory,
+        _ commands: RunCommands,
+        _ drained: [HandDrains.Entry] = []
+    ) -> StatusScreen {
+        StatusScreen(
+            report: StatusReport(story, commands, drained),
+            plan: story.plan,
+            commands: commands,
+            now: SystemTime().now,
+            style: .ofTerminal(isVerbose: verbose, since: story.record.startedAt),
+            start: story.standing?.start
+        )
+    }
+}

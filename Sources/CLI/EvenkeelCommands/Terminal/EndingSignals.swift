@@ -1,0 +1,21 @@
+import Foundation
+import UnixSignals
+
+/// The signals that ask a command to come to its end: Ctrl-C, SIGTERM, and the loss of the terminal.
+///
+/// `nohup` has the system ignore the loss of the terminal; the command then goes on without one. This is looked up before
+/// the first signal is listened to, as listening changes it.
+let endingSignals: [UnixSignal] = isIgnored(SIGHUP) ? [.sigint, .sigterm] : [.sigint, .sigterm, .sighup]
+
+private func isIgnored(_ number: Int32) -> Bool {
+    var action = sigaction()
+    guard sigaction(number, nil, &action) == 0 else { return false }
+    #if canImport(Darwin)
+    let handler = action.__sigaction_u.__sa_handler
+    #elseif canImport(Musl)
+    let handler = action.__sa_handler.sa_handler
+    #else
+    let handler = action.__sigaction_handler.sa_handler
+    #endif
+    return unsafeBitCast(handler, to: Int.self) == unsafeBitCast(SIG_IGN, to: Int.self)
+}

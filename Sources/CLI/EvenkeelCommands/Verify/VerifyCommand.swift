@@ -1,0 +1,76 @@
+import ArgumentParser
+import Execution
+import Foundation
+import Planning
+import Support
+
+struct VerifyCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "verify",
+        abstract: "Checks that a plan is safe for a cluster, also if the plan was edited or made elsewhere.",
+        discussion: """
+            Nothing is changed. Each wave is simulated after the ones before it, and each rule is checked \
+            independently of the planner. The output names the first violation.
+
+              evenkeel verify plan.json
+              evenkeel verify plan.json --snapshot snapshot.json --verbose
+              evenkeel verify plan.json --snapshot snapshot.json --output json
+
+            A plan from an anonymous snapshot needs the real names first:
+
+              evenkeel verify plan.json --names names.tsv --save site-plan.json
+            """
+    )
+
+    @Argument(help: "A plan file from `evenkeel plan … --save FILE`, edited or not.", completion: .file())
+    var plan: String
+
+    @Flag(help: "List every violation, not only the first.")
+    var verbose = false
+
+    @Option(help: "text or json: one line, or every violation.")
+    var output: OutputFormat = .text
+
+    @Option(
+        help: ArgumentHelp(
+            "Restore the real names from this file, written by `evenkeel snapshot --names`.",
+            valueName: "file"
+        )
+    )
+    var names: String?
+
+    @Option(help: ArgumentHelp("Save the plan with the real names to this file.", valueName: "file"))
+    var save: String?
+
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    func validate() throws {
+        if save != nil, names == nil {
+            throw ValidationError("--save: needs --names, as the plan stays the same without it")
+        }
+    }
+
+    /// With the names that the cluster has, which may be those of an anonymous snapshot.
+    private func source() throws -> PlanSource {
+        guard let names else {
+            return snapshot.cluster.isEmpty ? try PlanSource.readForRun(plan) : try PlanSource.read(plan)
+        }
+        let source = try PlanSource.read(plan).restored(withNamesIn: names)
+        if let save { try ChosenFile(save).write(Data(source.text.utf8)) }
+        return source
+    }
+
+    func run() async throws {
+        try await Failures.reporting {
+            let plan = try source().plan
+            let cluster = try await snapshot.read(try site.settings(), at: site).cluster
+            let verifier = PlanVerifier(beforeRunOn: cluster, policy: plan.policy, campaign: plan.campaign)
+            let claims = verifier.brokenClaims(of: plan, at: SystemTime().now)
+            let verdict = PlanVerdict(claims, of: plan, named: self.plan)
+            try Console.result(verdict, as: output, text: verdict.text(isVerbose: verbose))
+            if !claims.isEmpty { throw ExitCode(ExitStatus.failed.rawValue) }
+        }
+    }
+}

@@ -1,0 +1,162 @@
+import ArgumentParser
+import Availability
+import BackendAPI
+import ClusterModel
+import Config
+import Monitoring
+import NodeAccess
+import Storage
+import Support
+
+struct WatchCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "watch",
+        abstract: "Records the health of workloads, PodDisruptionBudgets and nodes between runs, until it is stopped.",
+        discussion: """
+            It writes to observations.sqlite, beside the record of runs, for `evenkeel report`, and changes nothing in \
+            the cluster. Time without data, because the API server is unreachable or the process was killed, is \
+            recorded as a gap and counts neither as up nor as down. Run it as a service; Ctrl-C or SIGTERM ends it.
+
+            The probes of the settings file (`probes:`) check workloads as their users would, each at its own \
+            interval. Their response times are recorded.
+
+              evenkeel watch --config evenkeel.yaml
+              evenkeel watch --metrics-listen 127.0.0.1:9464
+              evenkeel watch --state-dir /var/lib/evenkeel/shop --retention 730d --quiet
+
+            Exit codes: 0 ended by a signal, 1 failed, 64 wrong usage.
+            """
+    )
+
+    @OptionGroup(title: "Cluster") var site: SiteOptions
+
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp("The folder to record in; by default that of the cluster's runs.", valueName: "folder"),
+        completion: .directory
+    )
+    var state: String?
+
+    @Option(
+        name: .customLong("retention"),
+        help: ArgumentHelp("How far back observations are kept: 400d or 12h.", valueName: "time")
+    )
+    var keep = "400d"
+
+    @Option(
+        name: .customLong("metrics-listen"),
+        help:
+            "Serve OpenMetrics for the last 30 days at /metrics, on a local PORT or on HOST:PORT. There is no authentication."
+    )
+    var metrics: String?
+
+    @Flag(help: "Print only errors.")
+    var quiet = false
+
+    func run() async throws {
+        try await Failures.reporting {
+            let retention = try PeriodOptions.length(keep)
+            let server = try metrics.map(MetricsServer.init)
+            let settings = try site.settings()
+            try await site.withBackend(settings) { backend in
+                let cluster = await ClusterName(of: backend, settings)
+                let journal = try StateFolder.file(state: state, cluster: cluster)
+                let page = MetricsPage(journal: journal, cluster: cluster.name, config: site.config, time: SystemTime())
+                let path = ObservationFile.path(beside: journal)
+                let probes = try await probes(settings, backend, path)
+                if let promises = settings.promises {
+                    let file = try ObservationFile.open(path: path)
+                    try await file.note(promises: promises, at: SystemTime().now)
+                    try file.close()
+                }
+                try await watch(backend, path, retention, server, page, probes, cluster.identity)
+            }
+        }
+    }
+
+    /// The cluster is asked where the nodes are that probes go through.
+    private func probes(
+        _ settings: SiteSettings,
+        _ backend: any Backend,
+        _ path: String
+    ) async throws -> ActiveProbes {
+        let needsCluster = settings.probes.contains(where: \.isActive)
+        let cluster = needsCluster ? try await backend.snapshot() : Cluster(nodes: [])
+        return try await ActiveProbes.open(
+            settings,
+            try SSHAccess(settings, site),
+            in: cluster,
+            on: backend,
+            path: path
+        ) {
+            Console.note($0)
+        }
+    }
+
+    private func watch(
+        _ backend: any Backend,
+        _ path: String,
+        _ retention: Duration,
+        _ server: MetricsServer?,
+        _ page: MetricsPage,
+        _ probes: ActiveProbes,
+        _ identity: String?
+    ) async throws {
+        let file = try ObservationFile.open(path: path)
+        try StateFolder.claim(path, for: identity)
+        let lock = try WatchLock(observations: path)
+        let isQuiet = quiet
+        let watcher = Watcher(
+            control: backend,
+            ask: { try await backend.confirmLiveState() },
+            shift: { SystemTime.shift },
+            log: file,
+            time: SystemTime(),
+            retention: retention
+        ) { news in
+            if !isQuiet { Console.note("evenkeel: \(Self.line(news, path))") }
+        }
+        if !quiet, probes.count > 0 {
+            Console.note("evenkeel: \(probes.count.counted("probe")) running, recorded in \(path)")
+        }
+        var work: [@Sendable () async throws -> Void] = [{ try await watcher.run() }]
+        if let server { work.append { try await server.run { try await page.text() } } }
+        work.append { try await probes.run() }
+        try await untilSignalled(work)
+        try await watcher.finish()
+        try await probes.finish()
+        try file.close()
+        _ = consume lock
+    }
+
+    static func line(_ news: WatchNews, _ path: String) -> String {
+        switch news {
+        case .looking(let workloads, let nodes):
+            "watching \(workloads.counted("workload")) and \(nodes.counted("node")), into \(path)"
+        case .blind(let reason): "cannot watch the cluster, and retries: \(reason)"
+        case .leapt(let time): "the clock jumped by \(DurationLabel.text(time)): that time is a gap"
+        case .clockSet(let shift):
+            "this machine's clock was set \(shift < .zero ? "back" : "forward") by "
+                + "\(DurationLabel.text(shift < .zero ? .zero - shift : shift)): from now on the new time is recorded"
+        case .taken(let time):
+            "\(path) already holds records from \(time.start) to \(time.end), as the clock was ahead earlier: they stay, and "
+                + "nothing new is recorded for that time"
+        }
+    }
+}
+
+/// One watcher to a file; the kernel gives the lock back when its holder ends.
+private struct WatchLock: ~Copyable {
+    private let lock: RunLock
+
+    init(observations path: String) throws {
+        do {
+            lock = try RunLock(journal: path)
+        } catch {
+            DebugLog.dropped(error)
+            throw CommandFailure(
+                "\(path): another `evenkeel watch` records into it: stop that one, or name another --state-dir"
+            )
+        }
+    }
+}

@@ -1,0 +1,158 @@
+import ClusterModel
+import KubernetesReleases
+
+/// `waves[]`.
+struct WaveEntry: Hashable, Codable {
+    struct MoveEntry: Hashable, Codable {
+        var pod: String
+        var from: String
+        var to: String
+    }
+
+    struct BudgetEntry: Hashable, Codable {
+        var budget: String
+        var evictions: Int
+        var allowed: Int
+        var isDefault: Bool
+    }
+
+    var number: Int
+    var rounds: Int
+    var nodes: [String]
+    var moves: [MoveEntry]
+    var budgets: [BudgetEntry]
+    var version: String?
+    var isCanary: Bool?
+    var reason: String
+
+    init(_ wave: Wave, moves: [Move]) {
+        number = wave.number
+        rounds = wave.rounds
+        nodes = wave.nodes
+        self.moves = moves.map { MoveEntry(pod: "\($0.pod)", from: $0.from, to: $0.to) }
+        budgets = wave.budgets.map {
+            BudgetEntry(budget: $0.budget, evictions: $0.evictions, allowed: $0.allowed, isDefault: $0.isDefault)
+        }
+        version = wave.version.map { "\($0)" }
+        isCanary = wave.isCanary ? true : nil
+        reason = wave.reason
+    }
+
+    /// Keys that the verifier can do without may be missing.
+    init(from decoder: any Decoder) throws {
+        let container = try decoder.container(keyedBy: CodingKeys.self)
+        number = try container.decode(Int.self, forKey: .number)
+        rounds = try container.decodeIfPresent(Int.self, forKey: .rounds) ?? 1
+        nodes = try container.decode([String].self, forKey: .nodes)
+        moves = try container.decodeIfPresent([MoveEntry].self, forKey: .moves) ?? []
+        budgets = try container.decodeIfPresent([BudgetEntry].self, forKey: .budgets) ?? []
+        version = try container.decodeIfPresent(String.self, forKey: .version)
+        isCanary = try container.decodeIfPresent(Bool.self, forKey: .isCanary)
+        reason = try container.decodeIfPresent(String.self, forKey: .reason) ?? ""
+    }
+
+    func wave(at place: String) throws(PlanFileError) -> Wave {
+        for (key, value) in [("number", number), ("rounds", rounds)] where !(1...1_000_000).contains(value) {
+            throw .value(at: "\(place).\(key)", found: "\(value)", expected: "a number from 1 to 1000000")
+        }
+        var moves: [Move] = []
+        for (index, move) in self.moves.enumerated() {
+            let pod = try podID(move.pod, at: "\(place).moves[\(index)].pod")
+            moves.append(Move(pod: pod, from: move.from, to: move.to))
+        }
+        return Wave(
+            number: number,
+            rounds: rounds,
+            nodes: nodes,
+            moves: moves,
+            budgets: budgets.map {
+                BudgetUse(budget: $0.budget, evictions: $0.evictions, allowed: $0.allowed, isDefault: $0.isDefault)
+            },
+            version: try readVersion(at: place),
+            isCanary: isCanary ?? false,
+            reason: reason
+        )
+    }
+
+    private func readVersion(at place: String) throws(PlanFileError) -> Version? {
+        guard let version else { return nil }
+        guard let value = Version(version) else {
+            throw .value(at: "\(place).version", found: version, expected: "a version as v1.36.2")
+        }
+        return value
+    }
+}
+
+/// `findings[]`.
+struct FindingEntry: Hashable, Codable {
+    var rule: String
+    var severity: String
+    var node: String?
+    var pod: String?
+    /// How many pods it is about, if it names the first of several.
+    var pods: Int?
+    var budget: String?
+    /// What a waiver would name.
+    var subject: String?
+    /// `KIND NAMESPACE/NAME`.
+    var workload: String?
+    /// How long the workload is down.
+    var outage: String?
+    /// A row of the table of releases.
+    var fact: FactReference?
+    /// The control-plane nodes that its node waits for.
+    var waitsFor: [String]?
+    var message: String
+    var fix: String
+
+    init(_ finding: Finding) {
+        rule = finding.rule.rawValue
+        severity = finding.severity.rawValue
+        node = finding.node
+        pod = finding.pod.map { "\($0)" }
+        pods = finding.pods > 1 ? finding.pods : nil
+        budget = finding.budget.map { "\($0)" }
+        subject = finding.subject
+        workload = finding.workload.map { "\($0)" }
+        outage = finding.outage.map { "\($0)" }
+        fact = finding.fact
+        waitsFor = finding.waitsFor.isEmpty ? nil : finding.waitsFor
+        message = finding.message
+        fix = finding.fix
+    }
+
+    func finding(at place: String) throws(PlanFileError) -> Finding {
+        guard let rule = Finding.Rule(rawValue: rule) else {
+            throw .value(at: "\(place).rule", found: rule, expected: "a rule of this version")
+        }
+        guard let severity = Finding.Severity(rawValue: severity) else {
+            throw .value(at: "\(place).severity", found: severity, expected: "obstacle, warning or note")
+        }
+        let pods = pods ?? 1
+        guard (1...1_000_000).contains(pods) else {
+            throw .value(at: "\(place).pods", found: "\(pods)", expected: "a number from 1 to 1000000")
+        }
+        let names = [node, pod].compactMap(\.self)
+        var finding = Finding(
+            rule: rule,
+            severity: severity,
+            node: node,
+            pods: pods,
+            subject: subject,
+            workload: workload.flatMap { WorkloadID($0) },
+            outage: outage.map { Message($0) },
+            fact: fact,
+            message: Message(stored: message, naming: names),
+            fix: Message(stored: fix, naming: names)
+        )
+        finding.waitsFor = waitsFor ?? []
+        if let pod { finding.pod = try podID(pod, at: "\(place).pod") }
+        if let budget { finding.budget = try podID(budget, at: "\(place).budget") }
+        return finding
+    }
+}
+
+private func podID(_ text: String, at place: String) throws(PlanFileError) -> PodID {
+    guard let id = PodID(text) else { throw .value(at: place, found: text, expected: "NAMESPACE/NAME") }
+    return id
+}

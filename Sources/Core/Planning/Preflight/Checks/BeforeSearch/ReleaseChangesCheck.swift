@@ -1,0 +1,201 @@
+import ClusterModel
+package import KubernetesReleases
+
+/// Reports what the Kubernetes releases up to the target version remove or require, and add-ons that are too old.
+struct ReleaseChangesCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard let target = context.request.targetRelease, target.major == 1 else { return result }
+        let servers = Set(context.indexed.controlPlane.servers.keys)
+        let check = ReleaseCheck(cluster, servers: servers)
+        let found = nodes.flatMap { node in
+            check.concerns(
+                of: cluster.nodes[node],
+                from: oldestMinor(on: node),
+                to: target.minor,
+                handled: isHandledByPlaybook
+            )
+            .map { (node: node, concern: $0) }
+        }
+        let nodesByFact = Dictionary(grouping: found, by: \.concern.fact).mapValues { Set($0.map(\.node)).sorted() }
+        for (node, concern) in found {
+            let affected = nodesByFact[concern.fact, default: []]
+            if !concern.fact.isOfAllMembers {
+                report(concern, on: [node], isShared: affected.count > 1, into: &result)
+            } else if node == affected.first {
+                report(concern.fact, onEtcdMembers: affected, check, into: &result)
+            }
+        }
+        let kubelets = nodes.compactMap { cluster.nodes[$0].kubeletVersion?.minor }
+        let concerns = check.concernsOfObjects(
+            from: cluster.presentVersion?.minor,
+            kubelets: kubelets.min(),
+            to: target.minor
+        )
+        let selectedServers = nodes.filter(context.indexed.servesAPI)
+        for concern in concerns {
+            report(concern, on: selectedServers, isShared: selectedServers.count > 1, into: &result)
+        }
+        let changesMinor = nodes.contains { oldestMinor(on: $0).map { $0 < target.minor } ?? true }
+        checkAddOns(target, isManaged: servers.isEmpty, changesMinor: changesMinor, into: &result)
+        result.findings += missedChecks(target, changesMinor: changesMinor).map { Finding($0) }
+        checkEmulationFlags(target, on: selectedServers, into: &result)
+        return result
+    }
+
+    /// Assumes that a playbook handles each argument that its text mentions.
+    private func isHandledByPlaybook(_ argument: String) -> Bool { context.playbook?.text.contains(argument) ?? false }
+
+    /// Reports all old etcd members as one obstacle. No other control-plane node may be upgraded before them.
+    private func report(
+        _ fact: ReleaseFact,
+        onEtcdMembers affected: [Int],
+        _ check: ReleaseCheck,
+        into result: inout PreflightCheckResult
+    ) {
+        let byWaiver = Dictionary(grouping: affected) {
+            context.waivers.answer(to: .versionNote, [fact.subject, nodeName($0)])
+        }
+        for (waiver, members) in byWaiver.sorted(by: { $0.value[0] < $1.value[0] }) {
+            let (first, concern) = (members[0], check.concern(fact, ofMembers: members.map(nodeName)))
+            report(concern, on: [first], isShared: true, into: &result)
+            guard waiver == nil, blocksNodes(concern) else { continue }
+            let others = nodes.filter { $0 != first && (context.indexed.servesAPI($0) || members.contains($0)) }
+            result.holdBack(others, for: [first], in: context)
+        }
+    }
+
+    /// Finds an `--emulated-version` flag that names the current minor version, and so has no effect yet.
+    ///
+    /// After the upgrade, the flag would keep the API servers older than the kubelets.
+    /// ``VersionSkewCheck`` reports a flag that already has an effect.
+    private func checkEmulationFlags(
+        _ target: Version,
+        on selectedServers: [Int],
+        into result: inout PreflightCheckResult
+    ) {
+        guard context.request.step == nil, cluster.emulatedVersion == nil, let flags = EmulationFlags(in: cluster),
+            target.isOfLaterMinor(than: flags.version), !selectedServers.isEmpty,
+            !isHandledByPlaybook(Self.emulationKey)
+        else { return }
+        let message = Message(
+            "\(flags.summary): if it stays, the API servers do not behave as 1.\(target.minor), and the kubelets are too new"
+                as String
+        )
+        let fix = Message("use the playbook kubeadm-upgrade, which removes it; or " + EmulationFlags.removal)
+        // Without a playbook, it is unknown whether the upgrade removes the flag.
+        if context.playbook == nil {
+            return result.add(Finding(rule: .versionNote, severity: .warning, message: message, fix: fix))
+        }
+        for node in selectedServers {
+            let subjects = [ComponentArgument.emulatedVersion, nodeName(node)]
+            result.add(
+                PreflightObstacle(node: node, rule: .versionNote, subjects: subjects, message: message, fix: fix)
+            )
+        }
+    }
+
+    /// The kubeadm configuration names the flag without its dashes.
+    private static let emulationKey = String(ComponentArgument.emulatedVersion.dropFirst(2))
+
+    private func blocksNodes(_ concern: Concern) -> Bool { concern.weight == .stops && !blocksOnlyAfterTrial(concern) }
+
+    private func blocksOnlyAfterTrial(_ concern: Concern) -> Bool {
+        concern.weight == .stops && context.request.step?.kind == .trial && concern.isBeyondTrial
+    }
+
+    /// Returns the minor version of the kubelet or of the API server on the node, whichever is older.
+    private func oldestMinor(on index: Int) -> Int? {
+        let node = cluster.nodes[index]
+        let server = context.indexed.servesAPI(index) ? cluster.apiVersion(on: node)?.minor : nil
+        return [node.kubeletVersion?.minor, server].compactMap(\.self).min()
+    }
+
+    /// - Parameters:
+    ///   - affected: The nodes that cannot be upgraded because of the concern.
+    ///   - isShared: True if several nodes have this concern. The suggested waiver then names the fact, not a node.
+    private func report(_ concern: Concern, on affected: [Int], isShared: Bool, into result: inout PreflightCheckResult)
+    {
+        let fact = concern.fact
+        let rule = Finding.Rule(fact)
+        // The node names are separate values in the message, so that the output can group equal findings.
+        var message = Message(stored: concern.message, naming: fact.isOfAllMembers ? [] : affected.map(nodeName))
+        // A waiver in the plan of a trial upgrade also applies when the upgrade is finished.
+        let isWaived = affected.allSatisfy { context.waivers.answer(to: rule, [fact.subject, nodeName($0)]) != nil }
+        if !affected.isEmpty, blocksNodes(concern) || blocksOnlyAfterTrial(concern) && isWaived {
+            for node in affected {
+                result.add(
+                    PreflightObstacle(
+                        node: node,
+                        rule: rule,
+                        subjects: isShared ? [fact.subject, nodeName(node)] : [nodeName(node), fact.subject],
+                        fact: FactReference(fact),
+                        message: message,
+                        fix: concern.fix
+                    )
+                )
+            }
+            return
+        }
+        if blocksOnlyAfterTrial(concern) {
+            message += "; this does not stop the trial, but `run --finish-upgrade` needs the fix, "
+            message += "or a waiver of \(rule.rawValue) for \(fact.subject)"
+        }
+        result.add(
+            Finding(
+                rule: rule,
+                severity: concern.weight == .informs ? .note : .warning,
+                node: fact.isOfNodes ? affected.first.map(nodeName) : nil,
+                fact: FactReference(fact),
+                message: message,
+                fix: concern.fix
+            )
+        )
+    }
+
+    private func checkAddOns(
+        _ target: Version,
+        isManaged: Bool,
+        changesMinor: Bool,
+        into result: inout PreflightCheckResult
+    ) {
+        let check = AddOnCheck(cluster, isManaged: isManaged)
+        for old in check.tooOld(for: target.minor) {
+            result.add(Finding(rule: .addOn, severity: .warning, message: Message(old.message), fix: Message(old.fix)))
+        }
+        guard changesMinor else { return }
+        for missed in check.missedChecks(for: target.minor) { result.add(Finding(missed)) }
+        let fix: Message = "check other add-ons yourself"
+        result.add(Finding(rule: .addOn, severity: .note, message: Message(check.summary), fix: fix))
+    }
+
+    private func missedChecks(_ target: Version, changesMinor: Bool) -> [MissedCheck] {
+        var missed = cluster.evidence.missedChecks
+        if changesMinor, let beyond = ReleaseTable.kubernetes.missedCheck(for: target.minor) { missed.append(beyond) }
+        for (node, reason) in cluster.evidence.unreadNodes.sorted(by: { $0.key < $1.key }) {
+            let check: Message = "the kubelet's arguments on \(node)"
+            missed.append(MissedCheck(check, because: "\(reason)", fix: "make SSH and sudo work there, and plan again"))
+        }
+        return missed
+    }
+}
+
+extension Campaign {
+    /// The version of the components that will start. A trial has no target version, because its kubelets stay.
+    fileprivate var targetRelease: Version? { targetVersion ?? (step?.kind == .trial ? step?.to : nil) }
+}
+
+extension Finding.Rule {
+    /// The rule under which a change in a Kubernetes release is reported and waived.
+    package init(_ fact: ReleaseFact) {
+        self =
+            switch fact.kind {
+            case .api: .removedAPI
+            case .volume: .removedVolume
+            default: .versionNote
+            }
+    }
+}

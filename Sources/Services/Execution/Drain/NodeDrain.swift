@@ -1,0 +1,115 @@
+package import BackendAPI
+package import ClusterModel
+import Config
+package import Planning
+package import Rollout
+package import Support
+
+/// One node's drain as a run of its own: a wave of one node, without any service.
+package struct NodeDrain: Sendable {
+    package let record: RunRecord
+    /// What the rollout is told of it.
+    package let outline: RolloutOutline
+    private let node: String
+    private let plan: Plan
+    private let limit: Duration
+
+    /// - Parameters:
+    ///   - record: made by ``Ports/RunRecord/init(drainOf:_:cluster:by:process:at:)`` of the same plan.
+    ///   - limit: for all of its pods to leave and to run elsewhere.
+    ///   - podLimit: for one pod to end; nil for as long as all of them may take.
+    package init(_ node: String, _ plan: Plan, as record: RunRecord, limit: Duration, podLimit: Duration?) {
+        (self.node, self.plan, self.record, self.limit) = (node, plan, record, limit)
+        outline = RolloutOutline(
+            waves: [plan.wave(emptying: node)],
+            steps: [:],
+            defaultBudget: plan.policy.defaultBudget,
+            jobs: plan.policy.jobs,
+            waivers: plan.policy.waivers,
+            returnsNodes: false,
+            deadlines: Deadlines(drain: limit, pod: podLimit, nodeReady: limit, recover: limit)
+        )
+    }
+
+    /// - Parameter wasCordoned: the node was found cordoned, and stays so.
+    package func run(
+        on control: any ClusterControl,
+        journal: any RunJournal,
+        time: any Timepiece,
+        wasCordoned: Bool,
+        report: @escaping @Sendable (RunNews) -> Void
+    ) -> CampaignRun {
+        let proof = WaveProof(
+            policy: plan.policy,
+            campaign: plan.campaign,
+            run: record.id,
+            time: time,
+            drainLimit: limit
+        )
+        return CampaignRun(
+            RunSetup(run: record, outline: outline, jobs: [:]),
+            control: DrainControl(base: control, node: node, person: record.startedBy, wasCordoned: wasCordoned),
+            shell: NoShell(),
+            journal: journal,
+            time: time,
+            judge: DrainProof(node: node, proof: proof),
+            report: report
+        )
+    }
+}
+
+extension RunRecord {
+    /// A drain by hand, of a name that no other has.
+    ///
+    /// - Parameters:
+    ///   - cluster: the name that it is recorded under.
+    ///   - person: USER@HOST, whose cordon it is.
+    ///   - process: the program's, so that two drains of one second differ.
+    package init(
+        drainOf node: String,
+        _ plan: Plan,
+        cluster: String,
+        by person: String,
+        process: Int,
+        at now: Instant
+    ) throws {
+        let moment = "\(now)".prefix(19).filter { $0.isNumber }
+        var plan = plan
+        // The planner has no wave for a node whose drain must wait for a budget first; its history is found by the wave.
+        if plan.waves.isEmpty { plan.waves = [plan.wave(emptying: node)] }
+        self.init(
+            id: "drain-\(node)-\(moment)-\(process)",
+            startedAt: now,
+            startedBy: person,
+            cluster: cluster,
+            plan: try plan.text()
+        )
+    }
+}
+
+extension Plan {
+    /// The only wave of a drain.
+    fileprivate func wave(emptying node: String) -> Wave {
+        Wave(number: 1, rounds: waves.first?.rounds ?? 1, nodes: [node], moves: [])
+    }
+}
+
+/// Nothing is done on the machine itself.
+private struct NoShell: NodeShell {
+    func ask(needed script: String, on node: NodeTarget, variables: [String: String]) async throws -> StepReport {
+        StepReport(name: "needed", outcome: .done)
+    }
+
+    func reach(_ node: NodeTarget) async throws {}
+
+    func perform(
+        _ step: PlaybookStep,
+        on node: NodeTarget,
+        variables: [String: String],
+        rebootTimeout: Duration,
+        rebootedFrom: String?,
+        pass: StepPass
+    ) async throws -> StepReport {
+        throw Objection("\(node.node): a drain has no steps")
+    }
+}

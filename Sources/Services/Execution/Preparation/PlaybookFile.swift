@@ -1,0 +1,62 @@
+package import Config
+import Foundation
+import Support
+
+/// A playbook that a person has named by its path or by the name of a built-in one, with the files that it includes.
+package struct PlaybookFile: Sendable {
+    /// The path, or the built-in name.
+    package let name: String
+    package let playbook: Playbook
+    /// The text of a ``Playbooks/ResolvedPlaybookText``.
+    package let text: String
+
+    /// A file comes before a built-in playbook with the same name.
+    ///
+    /// - Throws: ``Objection`` where there is neither, and ``Playbooks/YAMLProblems``.
+    package init(_ name: String) throws {
+        if let builtIn = Self.builtInText(name, named: name) {
+            try self.init(name: name, text: builtIn, folder: nil)
+        } else if let data = try GivenFile.contents(of: name) {
+            try self.init(file: name, text: try WrittenText.decode(data, of: name))
+        } else {
+            let stem = URL(fileURLWithPath: name).deletingPathExtension().lastPathComponent
+            let nearest =
+                PlaybookCatalog.names.contains(stem) ? stem : Suggestion.nearest(to: stem, in: PlaybookCatalog.names)
+            let fix =
+                nearest.map { "did you mean the built-in \($0)?" } ?? "name a file, or one of `evenkeel playbook list`"
+            throw Objection("\(name): there is no such playbook: \(fix)")
+        }
+    }
+
+    /// Reads the playbook of an entry of the settings, which have put their own folder before a built-in name too.
+    package init(inSettings path: String) throws {
+        let name = URL(fileURLWithPath: path).lastPathComponent
+        guard let builtIn = Self.builtInText(path, named: name) else {
+            try self.init(path)
+            return
+        }
+        try self.init(name: name, text: builtIn, folder: nil)
+    }
+
+    /// - Parameter text: the content of `file`.
+    package init(file: String, text: String) throws(YAMLProblems) {
+        try self.init(name: file, text: text, folder: URL(fileURLWithPath: file).deletingLastPathComponent().path)
+    }
+
+    /// - Parameter folder: where included files are looked for first; nil for a built-in playbook.
+    private init(name: String, text: String, folder: String?) throws(YAMLProblems) {
+        let resolved = try Playbook.resolve(file: name, text: text) { include in
+            guard let folder else { return nil }
+            let path = include.hasPrefix("/") ? include : "\(folder)/\(include)"
+            guard !LocalFolder.exists(at: path), let data = try GivenFile.contents(of: path) else { return nil }
+            return try WrittenText.decode(data, of: path)
+        }
+        (self.name, playbook, self.text) = (name, resolved.playbook, resolved.text.text)
+    }
+
+    /// The text of the built-in playbook `name`, unless there is a file at `path`.
+    package static func builtInText(_ path: String, named name: String) -> String? {
+        FileManager.default.fileExists(atPath: path) && !LocalFolder.exists(at: path)
+            ? nil : PlaybookCatalog.text(named: name)
+    }
+}

@@ -1,0 +1,13 @@
+/// Has a machine's container runtime fetch an image.
+package protocol ImagePuller: Sendable {
+    /// - Throws: where the machine cannot be reached.
+    func pull(_ image: String, on node: NodeTarget) async throws -> PullOutcome
+}
+
+package enum PullOutcome: Hashable, Sendable {
+    case pulled
+    case wasThere
+    /// Nothing on the machine can be asked to do so.
+    case hasNoTool
+    case failed(reason: String)
+}

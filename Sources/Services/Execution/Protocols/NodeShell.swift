@@ -1,0 +1,75 @@
+package import Config
+package import Rollout
+
+/// What a run needs of a machine.
+package protocol NodeShell: Sendable {
+    /// Connects and logs in, so that a wrong key or an unknown host is known before the first cordon.
+    func reach(_ node: NodeTarget) async throws
+
+    /// Asks which machine answers there.
+    func identity(of node: NodeTarget) async throws -> MachineIdentity
+
+    /// Does one playbook step: check, run, reboot, verify, with its retries and time limit.
+    ///
+    /// A step that fails is a report, not an error. Errors are connections that cannot be had, what `pass` throws, and
+    /// ``StepOvertaken``.
+    /// - Parameters:
+    ///   - rebootedFrom: the boot id from before a reboot that an earlier, interrupted attempt had begun.
+    func perform(
+        _ step: PlaybookStep,
+        on node: NodeTarget,
+        variables: [String: String],
+        rebootTimeout: Duration,
+        rebootedFrom: String?,
+        pass: StepPass
+    ) async throws -> StepReport
+
+    /// Asks a playbook's `needed` whether anything is to be done on the node.
+    ///
+    /// - Returns: `done` where there is, `alreadyDone` where there is not; `failed` where the script says neither.
+    func ask(needed script: String, on node: NodeTarget, variables: [String: String]) async throws -> StepReport
+
+    /// Looks whether a script that Evenkeel has started runs on the machine, whichever process has started it.
+    ///
+    /// - Parameters:
+    ///   - step: whose script it may be: the machine is asked as the same user.
+    ///   - isToEnd: the script and all that it has started are told to end.
+    /// - Returns: nil where none runs.
+    func scriptAtWork(like step: PlaybookStep, on node: NodeTarget, isToEnd: Bool) async throws -> ScriptAtWork?
+
+    /// Closes the connection to a machine on which nothing more is to be done for now.
+    func leave(_ node: NodeTarget) async
+}
+
+/// A script that runs on a machine.
+package struct ScriptAtWork: Hashable, Sendable {
+    /// Nil where the machine does not tell.
+    package var process: Int?
+
+    package init(process: Int?) { self.process = process }
+
+    /// `process 4242`.
+    package var text: String { process.map { "process \($0)" } ?? "its process is unknown" }
+}
+
+extension NodeShell {
+    package func leave(_ node: NodeTarget) async {}
+
+    package func scriptAtWork(like step: PlaybookStep, on node: NodeTarget, isToEnd: Bool) async throws -> ScriptAtWork?
+    {
+        nil
+    }
+
+    package func identity(of node: NodeTarget) async throws -> MachineIdentity { MachineIdentity() }
+}
+
+/// A machine and how to reach it.
+package struct NodeTarget: Hashable, Sendable {
+    package var node: String
+    package var ssh: NodeSSH
+
+    package init(node: String, ssh: NodeSSH) {
+        self.node = node
+        self.ssh = ssh
+    }
+}

@@ -1,0 +1,147 @@
+import ClusterModel
+package import Rollout
+
+/// What decides whether a run may be continued without a person. It follows from the run's events alone, so the journal
+/// and the cluster's copy give the same answer.
+package struct RunSummary: Hashable, Sendable {
+    /// Why no process is at work on a run that is not over. `evenkeel status` prints the raw values.
+    package enum Stop: String, Hashable, Sendable, Codable {
+        /// It waits for its next maintenance window, or could not prove a wave safe in this one.
+        case window
+        /// Its service was stopped.
+        case service
+        /// Its process was killed, or lost the API.
+        case crash
+        case person
+        /// A node has failed, a gate has closed, or the run has halted for another cause that a person must look at.
+        case failure
+    }
+
+    package enum State: Hashable, Sendable {
+        case finished, aborted, atWork
+        case stopped(Stop)
+    }
+
+    package var id: String
+    package var state: State
+    /// Why it has stopped, for people.
+    package var reason = ""
+    /// Nil for a run of an older release.
+    package var terms: RunTerms?
+    /// How many processes have taken it up.
+    package var hands = 0
+    /// The nodes whose maintenance is over, sorted.
+    package var doneNodes: [String] = []
+    /// Its other nodes, sorted.
+    package var otherNodes: [String] = []
+    /// The nodes that it keeps out of service, or may have cordoned without a word, sorted.
+    package var outNodes: [String] = []
+    /// The nodes that it could not do, each with the reason.
+    package var leftOut: [String: String] = [:]
+    /// Somebody has begun to give it up.
+    package var isAborting = false
+    /// This machine has no journal of it, so commands need `--from-cluster`.
+    package var isOnlyInCluster = false
+
+    package init(id: String, state: State) { (self.id, self.state) = (id, state) }
+
+    package var isOver: Bool { state == .finished || state == .aborted }
+}
+
+extension RunSummary {
+    /// A service that is stopped with its whole process group signals its run a moment after the run has got the same signal.
+    private static let sameStop: Duration = .seconds(5)
+
+    /// - Parameters:
+    ///   - rollout: the state after `events`.
+    ///   - isAtWork: a process has the run's lock or lease.
+    package init(id: String, _ events: [RecordedEvent], _ rollout: Rollout, isAtWork: Bool) {
+        self.init(id: id, state: .atWork)
+        var last = LastProcess()
+        var next: LastProcess?
+        for entry in events {
+            switch entry.event {
+            case .takenUp(let hand): (hands, terms, next) = (hands + 1, hand.terms, LastProcess())
+            case .skipped(let node, let reason, let code):
+                leftOut[node] = code?.leavesNothingToDo == true ? nil : reason
+            case .nodeFailed(let node, _, let reason): leftOut[node] = reason
+            default: break
+            }
+            // A process that died as soon as it had taken the run up has changed nothing.
+            if entry.event.hand == nil, let fresh = next { (last, next) = (fresh, nil) }
+            last.add(entry)
+        }
+        // The cluster's copy may lack all that came after the last process took the run up.
+        if let next, rollout.conclusion == nil, rollout.stopping == nil { last = next }
+        let hasBrokenOff = rollout.conclusion == nil || last.halt?.code == .clusterUnreachable
+        for (name, node) in rollout.nodes.sorted(by: { $0.key < $1.key }) {
+            if [.returned, .recovered].contains(node.phase) { doneNodes.append(name) } else { otherNodes.append(name) }
+            if node.mayBeOut || hasBrokenOff && node.phase == .admitted { outNodes.append(name) }
+            if ![.failed, .skipped].contains(node.phase) { leftOut[name] = nil }
+        }
+        isAborting = rollout.isAborting
+        switch rollout.conclusion {
+        case .finished: state = .finished
+        case .aborted: state = .aborted
+        case nil where isAtWork: break
+        case .halted, nil:
+            let (stop, text) = Self.stop(of: last, rollout)
+            (state, reason) = (.stopped(stop), text)
+        }
+    }
+
+    /// What the last process has recorded of its end.
+    private struct LastProcess {
+        var halt: (reason: String, code: HaltCode?)?
+        var requests: [(source: StopSource, who: String?, at: Instant)] = []
+        var isInterrupted = false
+
+        mutating func add(_ entry: RecordedEvent) {
+            switch entry.event {
+            case .halted(let reason, let code): halt = (reason, code)
+            case .stopRequested(let source, let who): requests.append((source, who, entry.at))
+            case .interrupted: isInterrupted = true
+            default: break
+            }
+        }
+
+        /// Who has asked it to stop, if that was not its service.
+        var person: String? {
+            let ofService = requests.filter { $0.source == .service }.map(\.at)
+            let request = requests.first { request in
+                let isEcho = ofService.contains { $0 <= request.at + sameStop && request.at <= $0 + sameStop }
+                return request.source == .person || request.source == .signal && !isEcho
+            }
+            return request.map { $0.who ?? "a signal" }
+        }
+    }
+
+    /// A failure or a person counts before all else, also if the process died before it came to its halt.
+    private static func stop(of process: LastProcess, _ rollout: Rollout) -> (Stop, String) {
+        if rollout.isAborting { return (.person, "a person has begun to abort it") }
+        if let failure = failure(of: process, rollout) { return (.failure, failure) }
+        if let who = process.person { return (.person, "it was paused by \(who)") }
+        // Older releases did not record who asked.
+        if process.isInterrupted, process.requests.isEmpty { return (.person, "it was paused") }
+        if let halt = process.halt, halt.code == .lastWave { return (.person, halt.reason) }
+        if let halt = process.halt, halt.code == .clusterUnreachable { return (.crash, halt.reason) }
+        if !process.requests.isEmpty { return (.service, "its service was stopped") }
+        return process.halt.map { (.window, $0.reason) } ?? (.crash, "its process has ended without a word")
+    }
+
+    /// What a person must look at; nil where there is nothing.
+    private static func failure(of process: LastProcess, _ rollout: Rollout) -> String? {
+        if let (name, node) = rollout.nodes.filter(\.value.isHarmed).min(by: { $0.key < $1.key }) {
+            return "\(name): \(node.failure?.reason ?? "failed")"
+        }
+        if let gate = rollout.brokenGate { return gate }
+        if let cause = rollout.stopping, !rollout.stopsOnRequest { return cause }
+        guard let halt = process.halt, halt.code ?? HaltCode(legacyReason: halt.reason) == .other else { return nil }
+        return halt.reason
+    }
+}
+
+extension Event {
+    /// The process that has taken the run up; nil for other events.
+    package var hand: RunHand? { if case .takenUp(let hand) = self { hand } else { nil } }
+}

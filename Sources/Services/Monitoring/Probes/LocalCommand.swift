@@ -1,0 +1,96 @@
+import ClusterModel
+package import Foundation
+import Subprocess
+import Support
+import SystemPackage
+
+/// A line of shell on this machine.
+package enum LocalCommand {
+    private static let limit = 1 << 20
+
+    /// The script may end without reading its input, which must harm nobody: a shell's own pipe brings it.
+    private static let piped = #"printf '%s\n' "$EVENKEEL_INPUT" 2>/dev/null | /bin/sh -c "$EVENKEEL_SCRIPT""#
+
+    /// All that the line starts ends with it when its time is over. Ctrl-C is for the run, which ends its commands itself.
+    private static var ownGroup: PlatformOptions {
+        var options = PlatformOptions()
+        options.processGroupID = 0
+        options.teardownSequence = [
+            .send(signal: .kill, toProcessGroup: true, allowedDurationToNextStep: .seconds(1))
+        ]
+        return options
+    }
+
+    /// What a line of shell writes.
+    ///
+    /// - Throws: `Objection`, with the last line that it wrote, where it does not exit with 0.
+    package static func output(of script: String) async throws -> Data {
+        let start = ContinuousClock.now
+        let result = try await Subprocess.run(
+            .path("/bin/sh"),
+            arguments: ["-c", script],
+            input: .none,
+            output: .string(limit: limit),
+            error: .string(limit: limit)
+        )
+        log(result.terminationStatus, since: start)
+        if result.terminationStatus.isSuccess { return Data(result.standardOutput.utf8) }
+        let words = result.standardError.split(separator: "\n").last.map(String.init) ?? "no output"
+        throw Objection("it ended with \(result.terminationStatus): \(words)")
+    }
+
+    /// - Parameter mayAsk: whether the command may ask for a password on the terminal.
+    /// - Returns: nil where it exits with 0, else how it ended and the last line that it wrote.
+    package static func failure(
+        of script: String,
+        variables: [String: String],
+        input: String = "",
+        timeout: Duration = .seconds(60),
+        mayAsk: Bool = false
+    ) async throws -> String? {
+        var environment = Environment.inherit
+        var variables = variables
+        if !input.isEmpty {
+            variables["EVENKEEL_INPUT"] = input
+            variables["EVENKEEL_SCRIPT"] = script
+        }
+        for (name, value) in variables.sorted(by: { $0.key < $1.key }) {
+            environment = environment.updating([.init(stringLiteral: name): value])
+        }
+        let final = environment
+        let start = ContinuousClock.now
+        return try await withThrowingTaskGroup(of: String?.self) { group in
+            group.addTask {
+                let result = try await Subprocess.run(
+                    .path("/bin/sh"),
+                    arguments: ["-c", input.isEmpty ? script : piped],
+                    environment: final,
+                    platformOptions: mayAsk ? PlatformOptions() : ownGroup,
+                    input: .none,
+                    output: .string(limit: limit),
+                    error: .string(limit: limit)
+                )
+                log(result.terminationStatus, since: start)
+                if result.terminationStatus.isSuccess { return nil }
+                let lines = (result.standardOutput + result.standardError).split(separator: "\n")
+                return
+                    "the command ended with \(result.terminationStatus): \(lines.last.map(String.init) ?? "no output")"
+            }
+            group.addTask {
+                try await ContinuousClock().sleep(for: timeout)
+                return "the command ran out of time after \(DurationLabel.text(timeout))"
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? nil
+        }
+    }
+
+    private static func log(_ status: TerminationStatus, since start: ContinuousClock.Instant) {
+        let exit =
+            switch status {
+            case .exited(let code): "\(code)"
+            case .signaled(let signal): "signal \(signal)"
+            }
+        DebugLog.record("local", "command", ["exit": exit], duration: start.duration(to: .now))
+    }
+}

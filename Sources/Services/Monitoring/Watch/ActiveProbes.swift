@@ -1,0 +1,99 @@
+package import BackendAPI
+package import ClusterModel
+package import Config
+package import NodeAccess
+import Storage
+import Support
+
+/// The probes of the settings, and the one of the control plane, at work while a run or a watch goes on.
+package struct ActiveProbes: Sendable {
+    private let runner: ProbeRunner
+    private let prober: SystemProber
+    private let file: ObservationFile
+    private let note: @Sendable (String) -> Void
+    /// Those of the settings.
+    package let count: Int
+
+    /// - Parameters:
+    ///   - access: the way to the nodes that probes go through; asked for only where there are such probes.
+    ///   - path: of the observations.
+    ///   - note: tells a person what goes wrong.
+    package static func open(
+        _ settings: SiteSettings,
+        _ access: @autoclosure () throws -> SSHAccess,
+        in cluster: Cluster,
+        on backend: any Backend,
+        path: String,
+        note: @escaping @Sendable (String) -> Void
+    ) async throws -> ActiveProbes {
+        let probes = settings.probes.filter(\.isActive)
+        let known = Set(cluster.workloads.keys.map { "\($0.namespace)/\($0.name)" })
+        for workload in Set(probes.map(\.workload)).subtracting(known).sorted() {
+            note("evenkeel: probes: the cluster has no workload \(workload) at present")
+        }
+        let names = Set(probes.compactMap(\.via))
+        let prober = SystemProber(
+            passage: names.isEmpty ? nil : try await passage(through: names, settings, try access(), cluster),
+            authorities: settings.ca,
+            api: { try await backend.isReady() },
+            note: { note("evenkeel: \($0)") }
+        )
+        var own = ProbeSettings.controlPlane
+        // Others have no such namespace.
+        if ![Cluster.etcd, Cluster.dqlite].contains(cluster.store) {
+            own.workload = "\(backend.clusterName)/control-plane"
+        }
+        return ActiveProbes(probes + [own], prober, try ObservationFile.open(path: path), note)
+    }
+
+    private init(
+        _ probes: [ProbeSettings],
+        _ prober: SystemProber,
+        _ file: ObservationFile,
+        _ note: @escaping @Sendable (String) -> Void
+    ) {
+        (self.prober, self.file, self.note) = (prober, file, note)
+        count = probes.count - 1
+        runner = ProbeRunner(probes, prober: prober, log: file, time: SystemTime())
+    }
+
+    private static func passage(
+        through names: Set<String>,
+        _ settings: SiteSettings,
+        _ access: SSHAccess,
+        _ cluster: Cluster
+    ) async throws -> ProbePassage {
+        var access = access
+        let targets = try access.targets(of: names, in: cluster, for: "probes")
+        return ProbePassage(try await access.shell(), nodes: targets, authorities: settings.ca)
+    }
+
+    /// Looks until it is cancelled.
+    package func run() async throws { try await runner.run() }
+
+    /// Writes what was found, and lets go of everything.
+    package func finish() async throws {
+        let outcome: Result<Void, any Error>
+        do { outcome = .success(try await runner.finish()) } catch { outcome = .failure(error) }
+        try await prober.shutdown()
+        try file.close()
+        try outcome.get()
+    }
+
+    /// Looks while `body` runs. What goes wrong with the probes is said, and does no harm to it.
+    package func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
+        let outcome = await withTaskGroup(of: Void.self) { group in
+            group.addTask {
+                do { try await run() } catch is CancellationError {} catch {
+                    note("evenkeel: the probes have stopped: \(error)")
+                }
+            }
+            defer { group.cancelAll() }
+            do { return Result<Value, any Error>.success(try await body()) } catch { return .failure(error) }
+        }
+        do { try await finish() } catch {
+            note("evenkeel: what the probes found last is lost: \(error)")
+        }
+        return try outcome.get()
+    }
+}

@@ -1,0 +1,33 @@
+import Foundation
+import Support
+
+/// The networks in which this machine has an address.
+enum LocalNetworks {
+    /// - Parameter network: such as `10.0.0.0/8`, or one address.
+    /// - Returns: nil for what is no network.
+    @Sendable static func contain(_ network: String) -> Bool? {
+        AddressRange(network).map { range in addresses().contains(where: range.contains) }
+    }
+
+    /// Those of all interfaces that are up, as `ssh` looks at them.
+    private static func addresses() -> [String] {
+        var first: UnsafeMutablePointer<ifaddrs>?
+        guard getifaddrs(&first) == 0 else { return [] }
+        defer { freeifaddrs(first) }
+        return sequence(first: first, next: { $0?.pointee.ifa_next }).compactMap { entry in
+            guard let entry = entry?.pointee, entry.ifa_flags & UInt32(IFF_UP) != 0, let address = entry.ifa_addr,
+                let length = lengths[Int32(address.pointee.sa_family)]
+            else { return nil }
+            var name = [CChar](repeating: 0, count: Int(NI_MAXHOST))
+            let code = getnameinfo(address, length, &name, socklen_t(name.count), nil, 0, NI_NUMERICHOST)
+            guard code == 0 else { return nil }
+            // An address of one link has the name of its interface behind it.
+            return name.withUnsafeBufferPointer { $0.baseAddress.map { String(cString: $0) } }?
+                .split(separator: "%").first.map(String.init)
+        }
+    }
+
+    private static let lengths: [Int32: socklen_t] = [
+        AF_INET: socklen_t(MemoryLayout<sockaddr_in>.size), AF_INET6: socklen_t(MemoryLayout<sockaddr_in6>.size),
+    ]
+}

@@ -1,0 +1,160 @@
+package import Config
+package import Execution
+import Rollout
+import SSH
+import Support
+
+/// What is checked on one machine before any node leaves service.
+package struct PreflightJob: Sendable {
+    package var target: NodeTarget
+    package var requires: PlaybookRequirements
+    /// Nil where it is not asked.
+    package var needed: String?
+    package var checks: [PlaybookStep]
+    /// The preparations and steps. Their files and interpreters must be there.
+    package var steps: [PlaybookStep]
+    /// The variables of the scripts, once for each version on the node's way.
+    package var rounds: [[String: String]]
+    /// A run keeps the files that were sent for the checks, because its steps need them next. A plan removes them.
+    package var keepsUploads: Bool
+
+    package init(
+        target: NodeTarget,
+        requires: PlaybookRequirements,
+        needed: String?,
+        checks: [PlaybookStep],
+        steps: [PlaybookStep],
+        rounds: [[String: String]],
+        keepsUploads: Bool
+    ) {
+        (self.target, self.requires, self.needed, self.checks) = (target, requires, needed, checks)
+        (self.steps, self.rounds, self.keepsUploads) = (steps, rounds, keepsUploads)
+    }
+}
+
+extension SSHNodeShell {
+    /// The output of one check, in bytes.
+    private static let maxCheckOutput = 1 << 20
+
+    /// Checks a machine and changes nothing on it. A lost connection is a finding, not an error.
+    ///
+    /// - Throws: `CancellationError`.
+    package func preflight(_ job: PreflightJob) async throws -> PreflightResult {
+        var result = PreflightResult()
+        do {
+            try await checkRequirements(of: job, &result)
+            // On another system, or without its programs, every further check would only fail for the same cause.
+            guard result.findings.isEmpty else { return result }
+            try await askNeeded(job, &result)
+            guard !result.isIdle else { return result }
+            try await runChecks(of: job, &result)
+        } catch {
+            try Task.checkCancellation()
+            let fix = "see `evenkeel doctor --ssh`, then plan again"
+            result.add(.init(.unknown, code: "ssh", redacted("the checks broke off: \(error)"), fix: fix))
+        }
+        return result
+    }
+
+    private func checkRequirements(of job: PreflightJob, _ result: inout PreflightResult) async throws {
+        let scripts = (job.checks + job.steps).flatMap { $0.scripts.map(\.text) } + [job.needed].compactMap(\.self)
+        let interpreters = Set(scripts.map { ScriptInterpreter(of: $0).program }).subtracting(["sh"]).sorted()
+        let programs = job.requires.programs + interpreters.map { [$0] }
+        if programs.isEmpty, job.requires.systems.isEmpty { return }
+        let tests = programs.enumerated().map { index, names in
+            names.map { "command -v \(PlaybookScript.quoted($0)) >/dev/null || " }.joined() + "echo 'missing \(index)'"
+        }
+        let system = #"if [ -r /etc/os-release ]; then . /etc/os-release; fi; echo "system ${PRETTY_NAME-}""#
+        let becomes = (job.checks + job.steps).contains(where: \.become)
+        let step = PlaybookStep(name: "requires", run: (tests + [system]).joined(separator: "\n"), become: becomes)
+        let lines = try await output(of: step, on: job.target).split(whereSeparator: \.isNewline)
+        let name = lines.last { $0.hasPrefix("system ") }.map { String($0.dropFirst("system ".count)) } ?? ""
+        if !job.requires.allows(system: name) {
+            let wanted = job.requires.systems.map(\.rawValue).joined(separator: " or ")
+            let text = "the playbook is for \(wanted), and the machine runs \(name)"
+            return result.add(.init(.problem, code: "systems", text, fix: "use a playbook for that system"))
+        }
+        for (index, names) in programs.enumerated() where lines.contains("missing \(index)") {
+            let text = "the playbook needs \(names.joined(separator: " or ")), which the machine does not have"
+            result.add(.init(.problem, code: "programs/\(names[0])", text, fix: "install it, or use another playbook"))
+        }
+    }
+
+    private func askNeeded(_ job: PreflightJob, _ result: inout PreflightResult) async throws {
+        guard let script = job.needed else { return }
+        let answer = try await ask(needed: script, on: job.target, variables: job.rounds.first ?? [:], takesLock: false)
+        result.isIdle = answer.outcome == .alreadyDone
+        if answer.outcome == .failed { result.add(.neededFailed(answer.cause)) }
+    }
+
+    private func runChecks(of job: PreflightJob, _ result: inout PreflightResult) async throws {
+        // A run sends the files next, and stops by itself if one is missing.
+        if job.checks.isEmpty, job.keepsUploads { return }
+        let view: UploadView?
+        do { view = try await makeUploadView(for: job) } catch let problem as UploadProblem {
+            let text = redacted("a file of the playbook cannot be sent: \(problem)")
+            return result.add(
+                .init(.problem, code: "upload", text, fix: "correct the file or its input, then plan again")
+            )
+        }
+        for round in job.rounds {
+            var variables = round.merging(PlaybookFunctions.preflightVariables) { $1 }
+            variables["EVENKEEL_UPLOADS"] = view?.folder ?? ""
+            for check in job.checks { try await run(check, on: job.target, variables, &result) }
+        }
+        if let view { try await remove(view, of: job) }
+    }
+
+    private func run(
+        _ check: PlaybookStep,
+        on node: NodeTarget,
+        _ variables: [String: String],
+        _ result: inout PreflightResult
+    ) async throws {
+        let (end, tail) = try await executeWithoutLock(check, on: node, variables)
+        let version = variables[PlaybookEnvironment.targetVersionName] ?? ""
+        let (hasObstacle, lastLine) = result.read(tail.text, version: version)
+        let title = "the check \u{201C}\(check.name)\u{201D}"
+        if tail.isCut {
+            result.add(
+                .init(.unknown, code: check.name, "\(title) prints too much", fix: "let it print less than 1 MiB")
+            )
+        }
+        guard let failure = end.failure(limit: check.timeout) else { return }
+        let text = "\(title) has failed: \(lastLine.map { "\($0) (\(failure))" } ?? failure)"
+        guard case .exited(.status, let elapsed) = end, elapsed < check.timeout else {
+            return result.add(
+                .init(.unknown, code: check.name, text, fix: "find out why it does not end, then plan again")
+            )
+        }
+        if !hasObstacle { result.add(.init(.problem, code: check.name, text, fix: PreflightResult.defaultFix)) }
+    }
+
+    /// Runs one of Evenkeel's own scripts, which must succeed.
+    func output(of step: PlaybookStep, on node: NodeTarget) async throws -> String {
+        let (end, tail) = try await executeWithoutLock(step, on: node, [:])
+        guard let failure = end.failure(limit: step.timeout) else { return tail.text }
+        throw Objection("\(step.name): \(failure): \(tail.text.split(whereSeparator: \.isNewline).last ?? "no output")")
+    }
+
+    private func executeWithoutLock(
+        _ step: PlaybookStep,
+        on node: NodeTarget,
+        _ variables: [String: String]
+    ) async throws -> (ScriptEnd, OutputTail) {
+        var work = StepWork(step: step, node: node, variables: variables, rebootTimeout: .zero)
+        work.takesLock = false
+        let tail = OutputTail(secrets: options.allSecrets, limit: Self.maxCheckOutput)
+        let end = try await executeAgainIfLost(step.run ?? "", work, tail)
+        if case .lost(let error) = end { throw error }
+        return (end, tail)
+    }
+}
+
+extension PreflightResult.Finding {
+    /// The playbook's `needed` has said neither yes nor no.
+    package static func neededFailed(_ reason: String) -> Self {
+        let text = "it is not known whether the node needs maintenance: \(reason)"
+        return Self(.unknown, code: "needed", text, fix: PreflightResult.defaultFix)
+    }
+}

@@ -1,0 +1,49 @@
+import Config
+package import Execution
+import SSH
+
+/// Fetching images by the tool of the container runtime that is there.
+extension SSHNodeShell: ImagePuller {
+    private static let pullLimit: Duration = .seconds(600)
+    private static let wasThere = 3
+    private static let hasNoTool = 4
+
+    /// k3s and RKE2 bring a tool of their own.
+    private static let pull = """
+        tool=crictl
+        if ! command -v crictl >/dev/null 2>&1; then
+          if command -v k3s >/dev/null 2>&1; then tool="k3s crictl"
+          elif [ -x /var/lib/rancher/rke2/bin/crictl ]; then
+            tool=/var/lib/rancher/rke2/bin/crictl
+            export CRI_CONFIG_FILE=/var/lib/rancher/rke2/agent/etc/crictl.yaml
+          else exit \(hasNoTool)
+          fi
+        fi
+        if $tool inspecti "$IMAGE" >/dev/null 2>&1; then exit \(wasThere); fi
+        $tool pull "$IMAGE"
+        """
+
+    /// Runs beside whatever else is done on the machine: no step waits for it.
+    package func pull(_ image: String, on node: NodeTarget) async throws -> PullOutcome {
+        let step = PlaybookStep(name: "pull", run: Self.pull, timeout: Self.pullLimit)
+        let text = try PlaybookScript.render(Self.pull, environment: ["IMAGE": image], timeout: Self.pullLimit)
+        let (command, preamble) = PlaybookScript.invocation(options.become(step, user: node.ssh.user))
+        let tail = OutputTail(secrets: options.allSecrets)
+        let result = try await connection(to: node).execute(
+            command,
+            purpose: "pull image",
+            standardInput: preamble + text,
+            timeout: Self.pullLimit + PlaybookScript.killDelay + .seconds(5),
+            outputLimit: 128,
+            onOutput: { tail.append($0) }
+        )
+        let lastLine = tail.text.split(whereSeparator: \.isNewline).last.map(String.init)
+        switch result.exit {
+        case .status(0): return .pulled
+        case .status(Self.wasThere): return .wasThere
+        case .status(Self.hasNoTool): return .hasNoTool
+        case .status(let code): return .failed(reason: lastLine ?? "exit status \(code)")
+        case .signal(let name): return .failed(reason: lastLine ?? "signal \(name)")
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import Foundation
+import Support
+
+/// What stands before each file in a tar archive (POSIX.1-1988, `ustar`): the few fields that a bundle needs.
+struct TarHeader {
+    var name: String
+    /// Of the file, in bytes.
+    var size: Int
+
+    /// A header's own, and what files are filled up to.
+    static let size = 512
+    /// No file has more; larger numbers could not be reckoned with.
+    private static let largest = 1 << 50
+
+    init(name: String, size: Int) { (self.name, self.size) = (name, size) }
+
+    /// - Returns: nil at the archive's end, and for anything that is no plain file.
+    init?(reading input: FileHandle) {
+        guard let block = tryOrLog({ try input.read(upToCount: Self.size) }), block.count == Self.size else {
+            return nil
+        }
+        self.init(Array(block))
+    }
+
+    init?(_ block: [UInt8]) {
+        guard block.count == Self.size, Array(block[257..<262]) == Array("ustar".utf8),
+            block[156] == UInt8(ascii: "0") || block[156] == 0, Self.number(block[148..<156]) == Self.sum(block),
+            let size = Self.number(block[124..<136]), (0...Self.largest).contains(size)
+        else { return nil }
+        self.init(name: String(decoding: block[..<100].prefix { $0 != 0 }, as: UTF8.self), size: size)
+    }
+
+    var bytes: Data {
+        var block = [UInt8](repeating: 0, count: Self.size)
+        func put(_ text: String, at place: Int) {
+            block.replaceSubrange(place..<place + text.utf8.count, with: text.utf8)
+        }
+        put(name, at: 0)
+        put("0000644", at: 100)
+        for place in [108, 116] { put("0000000", at: place) }
+        put(Self.octal(0, 11), at: 136)
+        put("0", at: 156)
+        put("ustar\u{0}00", at: 257)
+        if size < 1 << 33 {
+            put(Self.octal(size, 11), at: 124)
+        } else {
+            // GNU tar and others take eight gigabytes and more as a binary number with the highest bit set.
+            for index in 0..<8 { block[135 - index] = UInt8(truncatingIfNeeded: size >> (8 * index)) }
+            block[124] = 0x80
+        }
+        put(Self.octal(Self.sum(block), 6) + "\u{0} ", at: 148)
+        return Data(block)
+    }
+
+    /// What makes a file's last block whole.
+    static func fill(after count: Int) -> Data { Data(count: (size - count % size) % size) }
+
+    static func filled(_ data: Data) -> Data { data + fill(after: data.count) }
+
+    /// Of all bytes, with the sum's own place taken for spaces.
+    private static func sum(_ block: [UInt8]) -> Int {
+        block.indices.reduce(0) { $0 + ((148..<156).contains($1) ? 32 : Int(block[$1])) }
+    }
+
+    private static func octal(_ number: Int, _ digits: Int) -> String {
+        let text = String(number, radix: 8)
+        return String(repeating: "0", count: digits - text.count) + text
+    }
+
+    private static func number(_ field: ArraySlice<UInt8>) -> Int? {
+        if field.first == 0x80 {
+            // The highest bit of the number itself would make it negative.
+            guard field.dropFirst().prefix(3).allSatisfy({ $0 == 0 }), field.suffix(8).first.map({ $0 < 0x80 }) == true
+            else { return nil }
+            return field.suffix(8).reduce(0) { $0 << 8 | Int($1) }
+        }
+        let digits = field.drop { $0 == 32 }.prefix { $0 != 0 && $0 != 32 }
+        return Int(String(decoding: digits, as: UTF8.self), radix: 8)
+    }
+}

@@ -1,0 +1,98 @@
+import Availability
+import ClusterModel
+import Rollout
+
+/// A run as bars: a row for each node, its way out of service and back over time, the waves behind them.
+///
+/// A long run is drawn in parts that fit a sheet of paper each.
+package struct GanttChart {
+    private let run: PeriodReport.Run
+    private let page: PageContext
+
+    private static let rows = 600
+    /// What an A4 page holds.
+    private static let rowsInPart = 80
+    private static let (label, right, top) = (210.0, 988.0, 26.0)
+
+    package init(run: PeriodReport.Run, page: PageContext) { (self.run, self.page) = (run, page) }
+
+    /// Nothing where no node left service.
+    package var markup: Markup {
+        let moved = run.services.filter { !$0.spans.isEmpty }
+        let shown = moved.sorted { ($0.wave, $0.spans[0].from, $0.node) < ($1.wave, $1.spans[0].from, $1.node) }
+            .prefix(Self.rows)
+        return Self.parts(of: Array(shown)).map(figure).joined + page.more(moved.count > shown.count)
+    }
+
+    private static func parts(of services: [PeriodReport.Service]) -> [[PeriodReport.Service]] {
+        let waves = Dictionary(grouping: services, by: \.wave).sorted { $0.key < $1.key }.map(\.value)
+        return waves.reduce(into: []) { parts, wave in
+            if let last = parts.last, last.count + wave.count <= rowsInPart {
+                parts[parts.count - 1] += wave
+            } else {
+                let starts = stride(from: 0, to: wave.count, by: rowsInPart)
+                parts += starts.map { Array(wave.dropFirst($0).prefix(rowsInPart)) }
+            }
+        }
+    }
+
+    /// One part, over its own time.
+    private func figure(_ services: [PeriodReport.Service]) -> Markup {
+        let numbers = services[0].wave...services[services.count - 1].wave
+        let waves = run.waves.filter { numbers.contains($0.number) }
+        let times = waves.flatMap { [$0.from, $0.to] } + services.flatMap(\.spans).flatMap { [$0.from, $0.to] }
+        let moments = times.compactMap(Instant.init(text:))
+        let time = Interval(from: moments.min() ?? page.window.start, to: moments.max() ?? page.window.end)
+        let height = services.count > 40 ? 14.0 : 24.0
+        let bottom = Self.top + Double(services.count) * height
+        let axis = TimeAxis(interval: time, left: Self.label, right: Self.right, local: page.local)
+        let rows = services.enumerated().map { row($1, y: Self.top + Double($0) * height, height, axis) }.joined
+        let name = page.say(
+            "… nodes out of service and back, from … to …",
+            "\(services.count)",
+            "\(page.moment(time.start))",
+            "\(page.moment(time.end))"
+        )
+        return """
+            <figure class="card"><h3>\(page.name(run.id))</h3>\(page.drawing(
+                name,
+                height: bottom + 24,
+                "\(bands(waves, axis, bottom))\(axis.grid(top: Self.top, bottom: bottom))\(rows)"
+            ))\(legend)</figure>
+
+            """
+    }
+
+    private func bands(_ waves: [PeriodReport.Wave], _ axis: TimeAxis, _ bottom: Double) -> Markup {
+        waves.enumerated().map { index, wave -> Markup in
+            guard index % 2 == 0, let from = Instant(text: wave.from), let to = Instant(text: wave.to) else {
+                return ""
+            }
+            let x = axis.x(from)
+            return
+                "<rect class=\"band\" x=\"\(x)\" y=\"2\" width=\"\(max(1, axis.x(to) - x))\" height=\"\(bottom - 2)\"/>"
+        }.joined
+    }
+
+    private func row(_ service: PeriodReport.Service, y: Double, _ height: Double, _ axis: TimeAxis) -> Markup {
+        let bars = service.spans.map { span -> Markup in
+            guard let from = Instant(text: span.from), let to = Instant(text: span.to) else { return "" }
+            let width = max(1.5, axis.x(to) - axis.x(from))
+            let title = "\(service.node): \(page.say(span.part.rawValue)), \(page.length(to.since(from).seconds))"
+            return """
+                <rect class="\(span.part.rawValue)" x="\(axis.x(from))" y="\(y + 3)" width="\(width)" \
+                height="\(height - 6)" rx="2"><title>\(title)</title></rect>
+                """
+        }.joined
+        let name = TerminalText.cut((service.state == .failed ? "✗ " : "") + service.node, to: 30)
+        return "<text class=\"ink end\" x=\"\(Self.label - 10)\" y=\"\(y + height / 2 + 4)\">\(name)</text>\(bars)"
+    }
+
+    private var legend: Markup {
+        page.legend(
+            PeriodReport.Span.Part.allCases.map {
+                ("<rect class=\"\($0.rawValue)\" width=\"18\" height=\"10\" rx=\"2\"/>", $0.rawValue)
+            }
+        )
+    }
+}

@@ -1,0 +1,62 @@
+import ClusterModel
+import Rollout
+
+/// A time in which a run saw a node as NotReady.
+package struct NotReadyPeriod: Hashable, Sendable, Codable {
+    package var node: String
+    package var from: String
+    /// Absent if the run did not see the node Ready again.
+    package var to: String?
+    /// Counts up to the end of the run if `to` is absent.
+    package var seconds: Double
+    /// The message of the node's Ready condition.
+    package var message: String?
+    /// True if the playbook had begun on the node, and the node was still cordoned.
+    package var inMaintenance: Bool
+}
+
+extension NotReadyPeriod {
+    /// The periods of a run, the earliest first.
+    static func all(in events: [RecordedEvent], until end: Instant) -> [NotReadyPeriod] {
+        var periods: [NotReadyPeriod] = []
+        var open: [String: (index: Int, start: Instant)] = [:]
+        for entry in events {
+            switch entry.event {
+            case .nodeNotReady(let node, let message, let inMaintenance):
+                open[node] = (periods.count, entry.at)
+                periods.append(
+                    NotReadyPeriod(
+                        node: node,
+                        from: entry.at.description,
+                        seconds: max(.zero, end.since(entry.at)).seconds,
+                        message: message,
+                        inMaintenance: inMaintenance
+                    )
+                )
+            case .nodeReadyAgain(let node):
+                guard let (index, start) = open.removeValue(forKey: node) else { continue }
+                periods[index].to = entry.at.description
+                periods[index].seconds = entry.at.since(start).seconds
+            default: break
+            }
+        }
+        return periods
+    }
+}
+
+extension [NotReadyPeriod] {
+    /// Names the nodes of one kind with their total time, the longest first. Nil if there is none.
+    func summary(inMaintenance: Bool) -> String? {
+        let byNode = Dictionary(grouping: filter { $0.inMaintenance == inMaintenance }, by: \.node)
+        if byNode.isEmpty { return nil }
+        let totals = byNode.map { node, periods in
+            (node: node, seconds: periods.reduce(0) { $0 + $1.seconds }, isOpen: periods.contains { $0.to == nil })
+        }
+        let names = totals.sorted { ($1.seconds, $0.node) < ($0.seconds, $1.node) }.prefix(5).map {
+            "\($0.node) (\($0.isOpen ? "\u{2265} " : "")\(FigureText.length($0.seconds)))"
+        }
+        let rest = totals.count > names.count ? " (+\(totals.count - names.count))" : ""
+        return "NotReady \(inMaintenance ? "during" : "outside") their maintenance: "
+            + names.joined(separator: ", ") + rest
+    }
+}

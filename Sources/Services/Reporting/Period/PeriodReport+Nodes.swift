@@ -1,0 +1,86 @@
+import Availability
+import ClusterModel
+
+extension PeriodReport {
+    package struct Node: Hashable, Sendable, Codable {
+        package var node: String
+        package var zone: String?
+        /// From each cordon until the node was uncordoned, whoever did it.
+        package var secondsOutOfService: Double
+        package var services: Int
+        package var failed: Int
+        /// Of the node itself: down is not Ready.
+        package var figures: Figures
+        package var outages: [Outage]
+    }
+
+    package struct Zone: Hashable, Sendable, Codable {
+        package var zone: String
+        package var nodes: Int
+        package var secondsOutOfService: Double
+        package var figures: Figures
+    }
+}
+
+extension Ledger {
+    /// Nil for one that was neither out of service in the window nor there.
+    func node(_ name: String, in window: Interval) -> PeriodReport.Node? {
+        let absences = absences(of: name)
+        let out = absences.map(\.interval).union
+        let begun = absences.filter { $0.isWork && window.holds($0.interval.start) }
+        guard nodes[name].map({ $0.steps.first.map { $0.at < window.end } ?? false }) ?? !out.isEmpty else {
+            return nil
+        }
+        let away = out.compactMap { $0.intersection(window) }
+        let isThere = nodes[name]?.isWanted(in: window) ?? false
+        if !isThere, away.isEmpty { return nil }
+        return PeriodReport.Node(
+            node: name,
+            zone: zones[name],
+            secondsOutOfService: away.duration.seconds,
+            services: begun.count,
+            failed: begun.count(where: \.failed),
+            figures: PeriodReport.Figures(tally(ofNode: name, in: window)),
+            outages: nodes[name].map { PeriodReport.outages(of: $0, in: window, maintenance(ofNode: name)) } ?? []
+        )
+    }
+
+    /// What the node went through in the window while it was there.
+    func tally(ofNode name: String, in window: Interval) -> Tally {
+        Tally(
+            own: nodes[name],
+            window: nodes[name]?.presence(in: window, looks: looks) ?? window,
+            maintenance: maintenance(ofNode: name),
+            looks: looks
+        )
+    }
+
+    private func maintenance(ofNode name: String) -> [Interval] {
+        absences(of: name).map { $0.work.longer(by: Disturbances.slack) }
+    }
+
+    func zones(of nodes: [PeriodReport.Node], in window: Interval) -> [PeriodReport.Zone] {
+        var members: [String: [PeriodReport.Node]] = [:]
+        for node in nodes { if let zone = node.zone { members[zone, default: []].append(node) } }
+        return members.keys.sorted().map { zone(named: $0, members[$0, default: []], in: window) }
+    }
+
+    private func zone(named name: String, _ nodes: [PeriodReport.Node], in window: Interval) -> PeriodReport.Zone {
+        // In whole milliseconds, so that no rounding adds up.
+        let out = nodes.reduce(0.0) { $0 + ($1.secondsOutOfService * 1000).rounded() } / 1000
+        let tally = nodes.reduce(Tally()) { $0 + self.tally(ofNode: $1.node, in: window) }
+        return PeriodReport.Zone(
+            zone: name,
+            nodes: nodes.count,
+            secondsOutOfService: out,
+            figures: PeriodReport.Figures(tally)
+        )
+    }
+}
+
+extension Interval {
+    func holds(_ instant: Instant) -> Bool { start <= instant && instant < end }
+
+    /// The same with a later end.
+    func longer(by length: Duration) -> Interval { Interval(from: start, to: end + length) }
+}

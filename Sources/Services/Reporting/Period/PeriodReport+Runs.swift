@@ -1,0 +1,218 @@
+import Availability
+import ClusterModel
+import Planning
+package import Rollout
+
+extension PeriodReport {
+    /// What was done: one run, as far as it lies in the period.
+    package struct Run: Hashable, Sendable, Codable {
+        package var id: String
+        package var purpose: String
+        /// Names a trial or a rollback for people, because their `purpose` is "service"; absent for other runs.
+        package var label: String?
+        package var startedBy: String
+        package var startedAt: String
+        /// Absent while the run goes on.
+        package var endedAt: String?
+        package var state: Report.Run.State
+        package var reason: String?
+        package var seconds: Double
+        package var nodes: Int
+        package var returned: Int
+        package var failed: Int
+        /// Nodes that the campaign was about and that were not served.
+        package var leftOut: [LeftOut]
+        /// Every node that turned NotReady during the run; absent if none did.
+        package var nodesNotReady: [NotReadyPeriod]?
+        /// Nodes that are back in service although no pod has started on them; absent if there is none.
+        package var nodesUnproven: [String]?
+        /// What playbook steps wrote for the report; absent if they wrote nothing.
+        package var notices: [StepNotice]?
+        package var evictions: Int
+        package var refusals: Int
+        /// Attempts at steps beyond each one's first.
+        package var retries: Int
+        /// Between waves, until the next one's proof and gates held.
+        package var secondsWaiting: Double
+        package var nodeMeanTimeOut: Double?
+        /// Evictions for each pod that the plan moves; absent before the run has finished.
+        package var movesPerPod: Double?
+        package var waves: [Wave]
+        package var services: [Service]
+    }
+
+    package struct Wave: Hashable, Sendable, Codable {
+        package var number: Int
+        package var from: String
+        package var to: String
+        package var finished: Bool
+    }
+
+    /// A node's way out of service and back.
+    package struct Service: Hashable, Sendable, Codable {
+        package var node: String
+        package var wave: Int
+        package var state: NodePhase
+        package var outOfService: Double
+        package var drain: Double
+        package var service: Double
+        /// Parts of `service`.
+        package var reboot: Double
+        package var verify: Double
+        package var `return`: Double
+        package var recovery: Double
+        package var evictions: Int
+        package var spans: [Span]
+    }
+
+    package struct Span: Hashable, Sendable, Codable {
+        package enum Part: String, Hashable, Sendable, Codable, CaseIterable {
+            case drain, service, reboot, verify, `return`, recovery
+        }
+
+        package var part: Part
+        package var from: String
+        package var to: String
+    }
+
+    /// A playbook's step over all nodes and runs of the period.
+    package struct Step: Hashable, Sendable, Codable {
+        package var name: String
+        package var count: Int
+        package var failed: Int
+        package var retries: Int
+        package var secondsMean: Double
+        package var secondsMedian: Double
+        package var secondsLongest: Double
+    }
+}
+
+extension RunAccount {
+    /// - Parameter stories: of the nodes that the report is about.
+    func summary(
+        _ stories: [NodeStory],
+        about focus: ReportFocus,
+        _ owners: PodOwners
+    ) -> PeriodReport.Run {
+        let moves = events.filter { focus.includes($0.event, owners) }
+        let evicted = Report.evictions(moves)
+        let notices = StepNotice.all(in: events.filter { $0.event.node.map(focus.includes(node:)) ?? false })
+        return PeriodReport.Run(
+            id: run.id,
+            purpose: isDrain
+                ? "drain \(stories.first?.name ?? "")" : plan.campaign.purpose.words,
+            label: plan.campaign.trialOrRollback == nil ? nil : plan.campaign.title,
+            startedBy: run.startedBy,
+            startedAt: run.startedAt.description,
+            endedAt: window.endedAt?.description,
+            state: window.state,
+            reason: window.reason,
+            seconds: window.interval.duration.seconds,
+            nodes: stories.count,
+            returned: stories.count { $0.state == .returned || $0.state == .recovered },
+            failed: stories.count { $0.state == .failed },
+            leftOut: LeftOut.all(of: plan, events).filter { focus.includes(node: $0.node) },
+            nodesNotReady: nodesNotReady(about: focus),
+            nodesUnproven: stories.unprovenNodes,
+            notices: notices.isEmpty ? nil : notices,
+            evictions: evicted,
+            refusals: moves.count { if case .evictionRefused = $0.event { true } else { false } },
+            retries: stories.flatMap(\.stepTimes).reduce(0) { $0 + max(0, $1.report.attempts - 1) },
+            secondsWaiting: waiting.seconds,
+            nodeMeanTimeOut: MeanTimes.mean(stories.filter(\.wasOut).map(\.outOfService))?.seconds,
+            movesPerPod: window.state == .finished && focus.isEverything ? Report.movesPerPod(plan, evicted) : nil,
+            waves: waves,
+            services: stories.map(\.service)
+        )
+    }
+
+    func nodesNotReady(about focus: ReportFocus) -> [NotReadyPeriod]? {
+        let periods = NotReadyPeriod.all(in: events, until: window.interval.end)
+            .filter { focus.includes(node: $0.node) }
+        return periods.isEmpty ? nil : periods
+    }
+
+    /// When nodes turned NotReady while they could have pods.
+    var nodeLosses: [(at: Instant, node: String)] {
+        events.compactMap { entry in
+            if case .nodeNotReady(let node, _, inMaintenance: false) = entry.event { (entry.at, node) } else { nil }
+        }
+    }
+
+    private var waves: [PeriodReport.Wave] {
+        var waves: [PeriodReport.Wave] = []
+        for entry in events {
+            switch entry.event {
+            case .waveAdmitted(let number, _) where waves.last?.number != number:
+                waves.append(
+                    PeriodReport.Wave(
+                        number: number,
+                        from: entry.at.description,
+                        to: window.interval.end.description,
+                        finished: false
+                    )
+                )
+            case .waveFinished(let number):
+                guard let place = waves.lastIndex(where: { $0.number == number }) else { continue }
+                waves[place].to = entry.at.description
+                waves[place].finished = true
+            default: break
+            }
+        }
+        return waves
+    }
+
+    /// From one wave's end to the next one's begin, while the run was at work.
+    private var waiting: Duration {
+        var since: Instant?
+        var sum = Duration.zero
+        for entry in events {
+            switch entry.event {
+            case .waveFinished: since = entry.at
+            case .waveAdmitted:
+                if let begun = since { sum += entry.at.since(begun) }
+                since = nil
+            // Between a halt, or a kill, and the resumption nobody was at work.
+            case .resumed: since = since.map { _ in entry.at }
+            default: break
+            }
+        }
+        return sum
+    }
+}
+
+extension NodeStory {
+    fileprivate var service: PeriodReport.Service {
+        let node = summary
+        return PeriodReport.Service(
+            node: name,
+            wave: wave,
+            state: state,
+            outOfService: node.outOfService,
+            drain: node.drain,
+            service: node.service,
+            reboot: node.reboot,
+            verify: node.verify,
+            return: node.return,
+            recovery: node.recovery,
+            evictions: node.evictions,
+            spans: spans.map {
+                PeriodReport.Span(
+                    part: $0.part,
+                    from: $0.interval.start.description,
+                    to: $0.interval.end.description
+                )
+            }
+        )
+    }
+}
+
+extension Campaign.Purpose {
+    fileprivate var words: String {
+        switch self {
+        case .upgrade(let version): "upgrade to \(version)"
+        case .service: "service"
+        case .replace(let node, _): "replace \(node)"
+        }
+    }
+}

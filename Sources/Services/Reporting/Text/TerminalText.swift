@@ -1,0 +1,47 @@
+import Support
+
+/// Text as a terminal shows it.
+package enum TerminalText {
+    /// The text on one line and without control characters, which a terminal would obey.
+    package static func plain(_ text: String) -> String {
+        guard text.unicodeScalars.contains(where: VisibleText.isControl) else { return text }
+        return String(String.UnicodeScalarView(text.unicodeScalars.map { VisibleText.isControl($0) ? " " : $0 }))
+    }
+
+    /// How many columns the text takes: none for marks, two for East Asian wide characters and emoji.
+    package static func width(_ text: String) -> Int {
+        // A big plan names thousands of nodes and pods, all in ASCII.
+        let isPlain = text.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F }
+        return isPlain ? text.utf8.count : text.reduce(0) { $0 + width(of: $1) }
+    }
+
+    /// The text cut to `width` columns, with `…` where something is missing.
+    package static func cut(_ text: String, to width: Int) -> String {
+        guard Self.width(text) > width else { return text }
+        var result = ""
+        var used = 1
+        for character in text {
+            used += Self.width(of: character)
+            if used > width { break }
+            result.append(character)
+        }
+        return width > 0 ? result + "…" : ""
+    }
+
+    private static func width(of character: Character) -> Int {
+        guard let first = character.unicodeScalars.first else { return 0 }
+        switch first.properties.generalCategory {
+        case .nonspacingMark, .enclosingMark, .format, .control: return 0
+        default: break
+        }
+        let isEmoji = first.properties.isEmojiPresentation || character.unicodeScalars.contains { $0.value == 0xFE0F }
+        return isEmoji || wideRanges.contains { $0.contains(first.value) } ? 2 : 1
+    }
+
+    /// The blocks of Unicode's EastAsianWidth.txt that are W or F, undivided.
+    private static let wideRanges: [ClosedRange<UInt32>] = [
+        0x1100...0x115F, 0x2E80...0x303E, 0x3041...0x33FF, 0x3400...0x4DBF, 0x4E00...0x9FFF, 0xA000...0xA4CF,
+        0xA960...0xA97C, 0xAC00...0xD7A3, 0xF900...0xFAFF, 0xFE30...0xFE6F, 0xFF01...0xFF60, 0xFFE0...0xFFE6,
+        0x1F300...0x1F64F, 0x1F900...0x1F9FF, 0x20000...0x3FFFD,
+    ]
+}

@@ -1,0 +1,193 @@
+import Availability
+import ClusterModel
+import FoundationEssentials
+import GRDB
+import Rollout
+import Support
+
+extension HistoryTransfer {
+    /// Why lines cannot be taken in.
+    package enum ImportError: Error, Hashable, Sendable, CustomStringConvertible {
+        case noHistory
+        case newer(version: Int)
+        case badLine(Int)
+        case cutOff(after: Int)
+        /// Two machines had the run, and an earlier release exported it.
+        case mixed(run: String)
+
+        package var description: String {
+            switch self {
+            case .noHistory:
+                "the first line is no header of an exported history: give a file that `history export` wrote"
+            case .newer(let version):
+                "the history was exported by a newer evenkeel (version \(version)): use that release"
+            case .badLine(let number):
+                "line \(number) cannot be read: export or copy the history again, or use the release that wrote it; "
+                    + "nothing was taken in"
+            case .mixed(let run):
+                "\(run) is recorded here as another machine had it: export it there with this release; nothing was imported"
+            case .cutOff(let number):
+                "the history is truncated after line \(number): export or copy it again; nothing was imported"
+            }
+        }
+    }
+
+    /// Takes lines in, all or none of each file; what is there already stays as it is.
+    ///
+    /// Neither file is opened before every line was read.
+    /// - Parameter check: hears of the cluster's identity before anything is written, where the lines have it.
+    package static func `import`(
+        _ lines: some Sequence<String>,
+        journal: @autoclosure () throws -> SQLiteJournal,
+        observations: @autoclosure () throws -> ObservationFile,
+        check: (String?) throws -> Void = { _ in }
+    ) async throws -> Counts {
+        var reader = Reader()
+        for line in lines where !line.isEmpty { try reader.take(line) }
+        try reader.finish()
+        let history = reader
+        try check(history.cluster)
+        try await journal().write { db in try ImportedRuns(history).store(db) }
+        try await observations().write { db in
+            try store(history, observationsIn: db)
+            try store(history, probesIn: db)
+        }
+        return history.counts
+    }
+
+    private static func store(_ history: Reader, observationsIn db: Database) throws {
+        let beginnings = SpanBeginnings(
+            kept: try ObservationFile.spans(db),
+            taken: history.spans.map {
+                Interval(from: Instant(milliseconds: $0.at ?? 0), to: Instant(milliseconds: $0.ended ?? 0))
+            }
+        )
+        for span in history.spans {
+            let times: StatementArguments = [span.at, span.ended]
+            try db.execute(sql: "UPDATE spans SET ended = max(ended, ?2) WHERE started = ?1", arguments: times)
+            if db.changesCount == 0 {
+                try db.execute(sql: "INSERT INTO spans (started, ended) VALUES (?, ?)", arguments: times)
+            }
+        }
+        var others = Set(try Int64.fetchAll(db, sql: "SELECT id FROM subjects"))
+        for subject in history.subjects {
+            try db.execute(
+                sql: "INSERT INTO subjects (kind, name, zone) VALUES (?, ?, ?) ON CONFLICT DO NOTHING",
+                arguments: [subject.line.kind, subject.line.name, subject.line.node]
+            )
+            let name: StatementArguments = [subject.line.kind, subject.line.name]
+            let sql = "SELECT id FROM subjects WHERE kind = ? AND name = ?"
+            guard let id = try Int64.fetchOne(db, sql: sql, arguments: name) else { continue }
+            for workload in (subject.line.workloads ?? "").split(separator: ",") {
+                try db.execute(
+                    sql: "INSERT OR IGNORE INTO selections VALUES (?, ?)",
+                    arguments: [id, String(workload)]
+                )
+            }
+            try store(subject.observations, of: id, beginnings, db)
+            others.remove(id)
+        }
+        for id in others.sorted() { try store([], of: id, beginnings, db) }
+    }
+
+    private static func store(_ taken: [Line], of id: Int64, _ beginnings: SpanBeginnings, _ db: Database) throws {
+        let steps = taken.compactMap { line -> HealthTimeline.Step? in
+            guard let at = line.at, let healthy = line.healthy, let wanted = line.wanted else { return nil }
+            return HealthTimeline.Step(at: Instant(milliseconds: at), healthy: healthy, wanted: wanted)
+        }
+        let kept = beginnings.isEmpty ? [] : try ObservationFile.steps(of: id, db)
+        let more = beginnings.rows(kept: HealthTimeline(kept), taken: HealthTimeline(steps))
+        let insertion = try db.cachedStatement(sql: "INSERT OR IGNORE INTO observations VALUES (?, ?, ?, ?)")
+        for step in steps + more {
+            try insertion.execute(arguments: [id, step.at.milliseconds, step.healthy, step.wanted])
+        }
+    }
+}
+
+extension HistoryTransfer {
+    /// A line of any type.
+    struct Line: Decodable, Sendable {
+        var type: String
+        var version: Int?
+        var run, by, cluster, plan, kind, name, node, workloads, body, term, from: String?
+        var id: String?
+        var at, ended, sequence, interval: Int64?
+        var healthy, wanted, missed: Int?
+        var observed: Int?
+    }
+
+    /// An exported history, sorted out.
+    struct Reader: Sendable {
+        private var hasHeader = false
+        private var hasEnd = false
+        /// The cluster's identity; nil where the lines do not have it.
+        private(set) var cluster: String?
+        private(set) var records: [Line] = []
+        private(set) var runs: [Line] = []
+        private(set) var entries: [Line] = []
+        private(set) var samples: [Line] = []
+        private(set) var spans: [Line] = []
+        private(set) var subjects: [(line: Line, observations: [Line])] = []
+        private(set) var probes: [(line: Line, spans: [Line], looks: [Line])] = []
+        private(set) var labels: [Line] = []
+        private(set) var promises: Line?
+        private(set) var counts = Counts()
+        private var number = 0
+
+        mutating func take(_ text: String) throws {
+            number += 1
+            guard let line = tryOrLog({ try JSONDecoder().decode(Line.self, from: Data(text.utf8)) }) else {
+                throw hasHeader ? ImportError.badLine(number) : ImportError.noHistory
+            }
+            guard hasHeader else { return try begin(line) }
+            try sort(line)
+        }
+
+        func finish() throws {
+            guard hasHeader else { throw ImportError.noHistory }
+            guard hasEnd else { throw ImportError.cutOff(after: number) }
+        }
+
+        private mutating func begin(_ line: Line) throws {
+            guard line.type == "evenkeel-history", let version = line.version else { throw ImportError.noHistory }
+            guard version <= HistoryTransfer.version else { throw ImportError.newer(version: version) }
+            hasHeader = true
+            cluster = line.cluster
+            // Older releases wrote no end.
+            hasEnd = version < 3
+        }
+
+        private mutating func sort(_ line: Line) throws {
+            switch line.type {
+            case "record" where line.id != nil && line.sequence != nil: records.append(line)
+            case "run" where line.id != nil && line.plan != nil:
+                if !runs.contains(where: { $0.id == line.id }) { counts.runs += 1 }
+                runs.append(line)
+            case "event" where line.sequence != nil && holds(Event.self, line),
+                "intent" where line.sequence != nil && holds(Effect.self, line):
+                entries.append(line)
+                counts.entries += 1
+            case "sample" where line.run != nil:
+                samples.append(line)
+                counts.samples += 1
+            case "span" where line.ended != nil: spans.append(line)
+            case "subject" where line.kind != nil: subjects.append((line, []))
+            case "observation" where !subjects.isEmpty && line.at != nil:
+                subjects[subjects.count - 1].observations.append(line)
+                counts.observations += 1
+            case "probe" where line.workloads != nil && line.interval != nil: probes.append((line, [], []))
+            case "probed" where !probes.isEmpty && line.ended != nil: probes[probes.count - 1].spans.append(line)
+            case "looks" where !probes.isEmpty && line.body != nil: probes[probes.count - 1].looks.append(line)
+            case "promises" where line.at != nil && line.body != nil: promises = line
+            case "labels" where line.name != nil && line.body != nil: labels.append(line)
+            case "end": hasEnd = true
+            default: throw ImportError.badLine(number)
+            }
+        }
+
+        /// One entry that cannot be read would make the whole record unreadable.
+        private func holds<Value: Decodable>(_ type: Value.Type, _ line: Line) -> Bool {
+            tryOrLog { try JSONDecoder().decode(type, from: Data((line.body ?? "").utf8)) } != nil
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import ClusterModel
+import GRDB
+package import Rollout
+
+/// How far somebody has read a run that may still be at work.
+package struct JournalPlace: Hashable, Sendable {
+    /// Under which key the run writes now; nil before the first reading.
+    fileprivate var key: String?
+    fileprivate var event: Int64 = 0
+    fileprivate var sample: Int64 = 0
+
+    package init() {}
+}
+
+/// What a run has recorded since somebody last read it.
+package struct JournalTail: Sendable {
+    /// True where it is the run from its beginning, and what was read before is void.
+    package var isWhole: Bool
+    package var events: [RecordedEvent]
+    /// Of a whole run, the last of each workload and budget.
+    package var samples: [HealthSample]
+}
+
+extension SQLiteJournal {
+    /// Reads on from `place`, which moves to the end.
+    ///
+    /// A run that another machine has taken over meanwhile is read from its beginning.
+    package func follow(_ run: String, from place: inout JournalPlace) async throws -> JournalTail {
+        let old = place
+        let (tail, new) = try await read { [file] db in
+            let key = try Succession(of: run, db).parts.last?.key ?? run
+            var new = JournalPlace()
+            new.key = key
+            new.event =
+                try Int64.fetchOne(db, sql: "SELECT max(sequence) FROM events WHERE run = ?", arguments: [key]) ?? 0
+            new.sample = try Int64.fetchOne(db, sql: "SELECT max(sequence) FROM samples") ?? 0
+            if old.key != key {
+                let events = try Self.story(of: run, db, file)
+                return (JournalTail(isWhole: true, events: events, samples: try Self.lastSamples(of: run, db)), new)
+            }
+            let events = new.event > old.event ? try Self.events(under: key, behind: old.event, db, file) : []
+            let samples = new.sample > old.sample ? try Self.samples(under: key, after: old.sample, db) : []
+            return (JournalTail(isWhole: false, events: events, samples: samples), new)
+        }
+        place = new
+        return tail
+    }
+
+    /// Reads only what follows; its seals go on from the entry before.
+    private static func events(
+        under key: String,
+        behind place: Int64,
+        _ db: Database,
+        _ file: String
+    ) throws -> [RecordedEvent] {
+        let last = "SELECT seal FROM events WHERE run = ? AND sequence = ?"
+        var previous = try Int64.fetchOne(db, sql: last, arguments: [key, place]) ?? 0
+        let sql =
+            "SELECT sequence, at, event AS body, seal FROM events WHERE run = ? AND sequence > ? ORDER BY sequence"
+        return try Row.fetchAll(db, sql: sql, arguments: [key, place]).map { row in
+            previous = try checkedSeal(of: row, after: previous, key, file)
+            return RecordedEvent(at: Instant(milliseconds: row["at"]), event: try value(in: row, of: key, file))
+        }
+    }
+
+    private static func samples(under key: String, after sequence: Int64, _ db: Database) throws -> [HealthSample] {
+        let sql = "SELECT * FROM samples WHERE run = ? AND sequence > ? ORDER BY sequence"
+        return try Row.fetchAll(db, sql: sql, arguments: [key, sequence]).compactMap(SampleRow.sample)
+    }
+
+    private static func lastSamples(of run: String, _ db: Database) throws -> [HealthSample] {
+        let sql = """
+            SELECT * FROM samples WHERE sequence IN
+              (SELECT max(sequence) FROM samples WHERE run = ? GROUP BY kind, subject) ORDER BY sequence
+            """
+        return try Succession(of: run, db).parts.flatMap { part in
+            try Row.fetchAll(db, sql: sql, arguments: [part.key]).compactMap(SampleRow.sample)
+        }
+    }
+}

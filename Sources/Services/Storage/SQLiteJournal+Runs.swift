@@ -1,0 +1,261 @@
+package import ClusterModel
+import FoundationEssentials
+import GRDB
+package import Rollout
+
+extension SQLiteJournal: RunJournal {
+    /// Writes the run down; one that is there already, and the same, stays as it is.
+    package func begin(_ run: RunRecord) async throws {
+        try await write { [file] db in
+            if let known = try Self.run(run.id, db) {
+                guard known == run else { throw HistoryError.runExists(file: file, run: run.id) }
+                return
+            }
+            try Self.insert(run, db)
+            try Term.next(of: run.id, key: run.id, db).insert(db)
+        }
+    }
+
+    static func insert(_ run: RunRecord, _ db: Database) throws {
+        try db.execute(
+            sql: "INSERT OR IGNORE INTO runs (id, started_at, started_by, cluster, plan) VALUES (?, ?, ?, ?, ?)",
+            arguments: [run.id, run.startedAt.milliseconds, run.startedBy, run.cluster, run.plan]
+        )
+    }
+
+    package func intend(_ effect: Effect, run: String, at instant: Instant) async throws {
+        let text = try Self.text(effect)
+        try await write { [file] db in
+            try Self.require(run, db, file)
+            try db.execute(
+                sql: "INSERT INTO intents (run, sequence, at, effect) VALUES (?, ?, ?, ?)",
+                arguments: [run, try Self.lastSequence(of: run, db) + 1, instant.milliseconds, text]
+            )
+        }
+    }
+
+    package func record(_ event: Event, run: String, at instant: Instant) async throws {
+        let text = try Self.text(event)
+        try await write { [file] db in
+            try Self.require(run, db, file)
+            var sealing = try Sealing(after: run, db)
+            try sealing.insert(
+                text,
+                kind: Self.kind(in: text),
+                node: event.node,
+                at: instant.milliseconds,
+                sequence: try Self.lastSequence(of: run, db) + 1,
+                of: run,
+                db
+            )
+        }
+    }
+
+    package func observe(_ samples: [HealthSample], run: String) async throws {
+        if samples.isEmpty { return }
+        try await writeUnsynced { [file] db in
+            try Self.require(run, db, file)
+            let statement = try db.makeStatement(sql: SampleRow.insertion)
+            for sample in samples { try statement.execute(arguments: SampleRow.arguments(sample, run: run)) }
+        }
+    }
+
+    package func runs() async throws -> [RunRecord] {
+        try await read { db in
+            // The terms of other machines stand under keys of their own.
+            let sql = """
+                SELECT runs.* FROM runs LEFT JOIN (\(Self.ownTerms)) AS own ON own.key = runs.id
+                WHERE runs.id NOT IN (SELECT key FROM terms WHERE key <> run)
+                ORDER BY own.number IS NULL, own.number DESC, started_at DESC, id DESC
+                """
+            return try Row.fetchAll(db, sql: sql).map(Self.run)
+        }
+    }
+
+    package func lastRun() async throws -> RunRecord? {
+        try await read { db in
+            let sql = """
+                SELECT runs.* FROM runs JOIN (\(Self.ownTerms)) AS own ON own.key = runs.id
+                ORDER BY own.number DESC LIMIT 1
+                """
+            return try Row.fetchOne(db, sql: sql).map(Self.run)
+        }
+    }
+
+    /// This record's present terms, with their numbers. These tell what came last, whatever the clock said at the time.
+    private static let ownTerms = """
+        SELECT terms.key, CAST(substr(terms.id, length(records.id) + 2) AS INTEGER) AS number
+        FROM terms JOIN records ON terms.id LIKE records.id || '/%' WHERE is_own AND terms.key = terms.run
+        """
+
+    /// As this record goes on with the run; where it is open for reading, as all machines that had it tell.
+    package func events(of run: String) async throws -> [RecordedEvent] {
+        if isReader { return try await story(of: run) }
+        return try await read { [file] db in
+            try Self.isOwn(run, db) ? Self.events(under: run, after: 0, db, file) : Self.story(of: run, db, file)
+        }
+    }
+
+    package func story(of run: String) async throws -> [RecordedEvent] {
+        try await read { [file] db in try Self.story(of: run, db, file) }
+    }
+
+    package func samples(of run: String) async throws -> [HealthSample] { try await samples(of: run, named: nil) }
+
+    /// Only those of these workloads.
+    package func samples(of run: String, about workloads: Set<WorkloadID>) async throws -> [HealthSample] {
+        try await samples(of: run, named: workloads.map(\.description).sorted())
+    }
+
+    private func samples(of run: String, named names: [String]?) async throws -> [HealthSample] {
+        try await read { [file] db in
+            let marks = names.map { $0.map { _ in "?" }.joined(separator: ", ") }
+            let choice = marks.map { "AND kind = 'workload' AND subject IN (\($0))" } ?? ""
+            let sql = "SELECT * FROM samples WHERE run = ? AND at <= ? \(choice) ORDER BY sequence"
+            let succession = try Succession(of: run, db)
+            return try (succession.retold + succession.parts).flatMap { part in
+                let place: StatementArguments = [part.key, part.until ?? .max]
+                return try Row.fetchAll(db, sql: sql, arguments: place + StatementArguments(names ?? [])).map { row in
+                    guard let sample = SampleRow.sample(row) else {
+                        throw HistoryError.unreadable(file: file, run: run, sequence: row["sequence"])
+                    }
+                    return sample
+                }
+            }
+        }
+    }
+
+    static func story(of run: String, _ db: Database, _ file: String) throws -> [RecordedEvent] {
+        try Succession(of: run, db).parts.flatMap { part in
+            let events = try events(under: part.key, after: part.after, db, file)
+            return part.until.map { end in events.filter { $0.at.milliseconds <= end } } ?? events
+        }
+    }
+
+    /// - Parameter first: entries up to this one are checked, and left out.
+    static func events(
+        under key: String,
+        after first: Int64,
+        _ db: Database,
+        _ file: String
+    ) throws -> [RecordedEvent] {
+        let sql = "SELECT sequence, at, event AS body, seal FROM events WHERE run = ? ORDER BY sequence"
+        var previous: Int64 = 0
+        return try Row.fetchAll(db, sql: sql, arguments: [key]).compactMap { row in
+            previous = try checkedSeal(of: row, after: previous, key, file)
+            guard row["sequence"] > first else { return nil }
+            return RecordedEvent(at: Instant(milliseconds: row["at"]), event: try value(in: row, of: key, file))
+        }
+    }
+}
+
+/// What a run was about to do.
+package struct RecordedIntent: Hashable, Sendable {
+    /// The entry's place among the run's intents and events.
+    package var sequence: Int64
+    package var at: Instant
+    package var effect: Effect
+}
+
+// MARK: - Beyond the port
+
+extension SQLiteJournal {
+    /// A run's intents in the order they were written, for audits.
+    package func intents(of run: String) async throws -> [RecordedIntent] {
+        try await read { [file] db in
+            let sql = "SELECT sequence, at, effect AS body FROM intents WHERE run = ? ORDER BY sequence"
+            return try Row.fetchAll(db, sql: sql, arguments: [run]).map { row in
+                RecordedIntent(
+                    sequence: row["sequence"],
+                    at: Instant(milliseconds: row["at"]),
+                    effect: try Self.value(in: row, of: run, file)
+                )
+            }
+        }
+    }
+
+    package func evictionRequests(of run: String) async throws -> [EvictionRequest] {
+        try await intents(of: run).compactMap { intent in
+            switch intent.effect {
+            case .evict(let node, let pod, let uid), .delete(let node, let pod, let uid, _):
+                EvictionRequest(node: node, pod: pod, uid: uid, at: intent.at)
+            default: nil
+            }
+        }
+    }
+
+    /// The run of this id.
+    ///
+    /// - Throws: `HistoryError.noSuchRun`.
+    package func run(_ id: String) async throws -> RunRecord {
+        try await read { [file] db in
+            guard let run = try Self.run(id, db) else { throw HistoryError.noSuchRun(file: file, run: id) }
+            return run
+        }
+    }
+
+    /// How many intents and events the run has: the sequence of its last entry, 0 where it has none.
+    package func lastSequence(of run: String) async throws -> Int64 {
+        try await read { db in try Self.lastSequence(of: run, db) }
+    }
+}
+
+// MARK: - Rows
+
+extension SQLiteJournal {
+    private static func run(_ id: String, _ db: Database) throws -> RunRecord? {
+        try Row.fetchOne(db, sql: "SELECT * FROM runs WHERE id = ?", arguments: [id]).map(run)
+    }
+
+    private static func run(_ row: Row) -> RunRecord {
+        RunRecord(
+            id: row["id"],
+            startedAt: Instant(milliseconds: row["started_at"]),
+            startedBy: row["started_by"],
+            cluster: row["cluster"],
+            plan: row["plan"]
+        )
+    }
+
+    private static func require(_ run: String, _ db: Database, _ file: String) throws {
+        let sql = "SELECT EXISTS (SELECT 1 FROM runs WHERE id = ?)"
+        guard try Bool.fetchOne(db, sql: sql, arguments: [run]) == true else {
+            throw HistoryError.noSuchRun(file: file, run: run)
+        }
+    }
+
+    private static func lastSequence(of run: String, _ db: Database) throws -> Int64 {
+        let sql = """
+            SELECT max(coalesce((SELECT max(sequence) FROM intents WHERE run = :run), 0),
+                       coalesce((SELECT max(sequence) FROM events WHERE run = :run), 0))
+            """
+        return try Int64.fetchOne(db, sql: sql, arguments: ["run": run]) ?? 0
+    }
+
+    /// The row's seal, or 0 where an earlier release has written the row.
+    static func checkedSeal(of row: Row, after previous: Int64, _ run: String, _ file: String) throws -> Int64 {
+        guard let seal = row["seal"] as Int64? else { return 0 }
+        let sequence: Int64 = row["sequence"]
+        guard seal == Seal.of(sequence: sequence, at: row["at"], text: row["body"], after: previous) else {
+            throw HistoryError.broken(file: file, run: run, sequence: sequence)
+        }
+        return seal
+    }
+
+    static func text(_ value: some Encodable) throws -> String {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        return String(decoding: try encoder.encode(value), as: UTF8.self)
+    }
+
+    /// An event's text begins with the name of its case, which has a column of its own for queries by hand.
+    static func kind(in text: String) -> String { String(text.dropFirst(2).prefix { $0 != "\"" }) }
+
+    static func value<Value: Decodable>(in row: Row, of run: String, _ file: String) throws -> Value {
+        do {
+            return try JSONDecoder().decode(Value.self, from: Data((row["body"] as String).utf8))
+        } catch is DecodingError {
+            throw HistoryError.unreadable(file: file, run: run, sequence: row["sequence"])
+        }
+    }
+}

@@ -1,4 +1,0 @@
-/// Whom a result is for: people, or programs.
-package enum OutputFormat: String, CaseIterable, Sendable {
-    case text, json
-}

@@ -1,0 +1,45 @@
+import Simulation
+import Testing
+
+extension Contract {
+    /// Pods of Jobs, which have no scale that a budget could compare with.
+    struct JobTests {
+        @Test(arguments: [(minimum: 1, status: 201), (minimum: 2, status: 429)])
+        func `a minimum counts a Job's pods, as it needs no workload to compare with`(
+            minimum: Int,
+            status: Int
+        ) async throws {
+            try await inNamespace { server, namespace in
+                let pods = try await server.run("jobs", 2, in: namespace)
+                try await server.protect(namespace, ["minAvailable": JSONValue(minimum)], allows: 2 - minimum)
+                let answer = try await server.evict(namespace, pods[0].name)
+                #expect(answer.status == status, "\(answer.text)")
+            }
+        }
+
+        @Test(arguments: [["maxUnavailable": 1], ["minAvailable": "50%"]] as [JSONValue])
+        func `a budget that must compare allows nothing for a Job's pods, which have no scale`(
+            rule: JSONValue
+        ) async throws {
+            try await inNamespace { server, namespace in
+                let pods = try await server.run("jobs", 2, in: namespace)
+                // The controller never comes to count it.
+                try await server.create(server.path(namespace, "poddisruptionbudgets"), Made.budget(rule))
+                let answer = try await server.evict(namespace, pods[0].name)
+                #expect(answer.status == 429, "\(answer.text)")
+                #expect(try await server.ready(2, in: namespace).count == 2)
+            }
+        }
+
+        @Test func `a Job's pod that has done its work leaves without a budget's word`() async throws {
+            try await inNamespace { server, namespace in
+                let pod = try await server.run("jobs", 1, in: namespace)[0].name
+                try await server.protect(namespace, ["minAvailable": 1], allows: 0)
+                let path = server.path(namespace, "pods") + "/\(pod)/status"
+                let done = try await server.patch(path, ["status": ["phase": "Succeeded"]])
+                #expect(done.status == 200, "\(done.text)")
+                #expect(try await server.evict(namespace, pod).status == 201)
+            }
+        }
+    }
+}

@@ -1,0 +1,64 @@
+import ClusterModel
+import Simulation
+import Synchronization
+
+/// Plays a site and its service in virtual time. The same site always gives the same result.
+final class MaintenanceSimulation: Sendable {
+    let stage: Stage
+    private let state: Mutex<SimulatedSite>
+    private let service = Mutex<Task<Void, any Error>?>(nil)
+
+    private init(_ site: SimulatedSite) {
+        stage = Stage(at: site.now)
+        state = Mutex(site)
+    }
+
+    func site<Value: Sendable>(_ body: (inout SimulatedSite) throws -> Value) rethrows -> Value {
+        try state.withLock { try body(&$0) }
+    }
+
+    /// - Parameter serve: what a process of the service does until it is cancelled.
+    /// - Returns: the site at the end, with its judge.
+    static func play(
+        _ site: SimulatedSite,
+        for time: Duration,
+        serve: @escaping @Sendable (SimulatedTool) async throws -> Void = { try await $0.serve() }
+    ) -> SimulatedSite {
+        let world = MaintenanceSimulation(site)
+        _ = world.stage.play(
+            { try await world.supervise(serve) },
+            until: SimulatedWindow.start + time,
+            pass: world.pass,
+            stop: {
+                world.site { $0.service.end = .killed }
+                world.service.withLock { $0 }?.cancel()
+            }
+        )
+        return world.site { site in
+            site.judge.noteEndOfTime(hasHooks: !site.has(.hooksDown))
+            return site
+        }
+    }
+
+    /// Does what systemd or a Deployment does.
+    private func supervise(_ serve: @escaping @Sendable (SimulatedTool) async throws -> Void) async throws {
+        while true {
+            site { $0.startService() }
+            let task = Task(executorPreference: stage) { try await serve(SimulatedTool(self)) }
+            service.withLock { $0 = task }
+            _ = await task.result
+            try Task.checkCancellation()
+            site { $0.serviceHasEnded() }
+            try await stage.sleep(until: stage.now + site { $0.service.downtime })
+        }
+    }
+
+    private func pass(to now: Instant) -> Instant? {
+        let (isEnding, next) = site { site in
+            site.advance(to: now)
+            return (site.service.isUp && site.service.end != nil, site.nextMoment)
+        }
+        if isEnding { service.withLock { $0 }?.cancel() }
+        return next
+    }
+}

@@ -1,0 +1,110 @@
+import ClusterModel
+import Execution
+import Rollout
+import Testing
+
+/// Who has stopped a run, as its journal and the cluster's copy say it.
+struct RunSummaryTests {
+    private static let takenUp = Event.takenUp(by: RunHand(who: "ana", process: 1, release: "", plan: "", steps: []))
+    private static let admitted = Event.waveAdmitted(wave: 1, healthy: [])
+    private static let halt: [Event] = [.interrupted, .halted(reason: "interrupted", code: .interrupted)]
+    private static let byService = Event.stopRequested(by: .service, who: nil)
+    private static let byPerson = Event.stopRequested(by: .person, who: "ana")
+    private static let bySignal = Event.stopRequested(by: .signal, who: nil)
+    private static let awaitsWindow = Event.halted(reason: "it waits", code: .awaitsWindow)
+
+    /// The first wave, from its admission to its end.
+    private static let canary: [Event] =
+        [admitted, .cordoned(node: "a"), .drained(node: "a")]
+        + [0, 1].map { .stepFinished(node: "a", step: $0, report: StepReport(name: "step", outcome: .done)) }
+        + [.verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1)]
+
+    /// - Parameter gap: the time between two events.
+    private func run(_ events: [Event], gap: Duration = .seconds(1)) -> SimulatedRun {
+        var run = SimulatedRun(id: "run", of: SiteEntry(), nodes: ["a", "b", "c", "d"], SiteTraits())
+        for (index, event) in ([Self.takenUp] + events).enumerated() {
+            run.append(RecordedEvent(at: SimulatedWindow.start + gap * index, event: event))
+        }
+        return run
+    }
+
+    private func summary(_ events: [Event], gap: Duration = .seconds(1), isAtWork: Bool = false) -> RunSummary {
+        var run = run(events, gap: gap)
+        return run.summary(isAtWork: isAtWork)
+    }
+
+    private static let undrained = ["b", "c", "d"].map { Event.nodeFailed(node: $0, phase: .draining, reason: "stuck") }
+
+    private static let stops: [([Event], RunSummary.Stop)] = [
+        ([], .crash),
+        ([awaitsWindow], .window),
+        ([.halted(reason: "no proof", code: .notProven)], .window),
+        ([byService] + halt, .service),
+        ([byService, .interrupted], .service),
+        ([byPerson] + halt, .person),
+        ([byPerson], .person),
+        ([bySignal] + halt, .person),
+        ([bySignal, byService] + halt, .service),
+        ([byService, byPerson] + halt, .person),
+        // Older releases did not record who asked.
+        (halt, .person),
+        ([.halted(reason: "wave 1 is done", code: .lastWave)], .person),
+        ([.aborting(by: "ana")], .person),
+        ([.halted(reason: "the canary wave did not hold")], .failure),
+        ([byService, .halted(reason: "the canary wave did not hold")], .failure),
+        ([.gateClosed(gate: "alarms", place: .wave(2), reason: "on")], .failure),
+        ([byService, .interrupted, .nodeFailed(node: "b", phase: .servicing, reason: "bad")], .failure),
+        ([.drifted(reason: "b is gone"), byService, .interrupted], .failure),
+        (undrained + [byService, .interrupted], .failure),
+        ([.nodeFailed(node: "b", phase: .waiting, reason: "no mirror"), awaitsWindow], .window),
+        // Only the last process counts, unless it died before it had done anything.
+        ([byPerson] + halt + [takenUp, .resumed], .crash),
+        ([byPerson] + halt + [takenUp, .resumed, awaitsWindow], .window),
+        ([byPerson] + halt + [takenUp], .person),
+        ([byService] + halt + [takenUp], .service),
+    ]
+
+    @Test(arguments: stops)
+    func `the journal and the cluster's copy name the same stop`(events: [Event], stop: RunSummary.Stop) {
+        var run = run(Self.canary + events)
+        #expect(run.summary(isAtWork: false).state == .stopped(stop))
+        run.loseJournal()
+        #expect(run.summary(isAtWork: false).state == .stopped(stop))
+        #expect(run.summary(isAtWork: false).doneNodes == ["a"])
+    }
+
+    @Test func `a pause that was resumed does not come back with the cluster's copy`() {
+        var run = run([Self.byPerson] + Self.halt + [Self.takenUp, .resumed] + Self.canary)
+        run.loseJournal()
+        #expect(run.summary(isAtWork: false).state == .stopped(.crash) && run.summary(isAtWork: false).hands == 2)
+    }
+
+    @Test func `a signal long before the service's own stop is a person's`() {
+        let summary = summary([Self.bySignal, Self.byService] + Self.halt, gap: .seconds(6))
+        #expect(summary.state == .stopped(.person) && summary.reason == "it was paused by a signal")
+    }
+
+    @Test func `a run is at work only until its end is recorded`() {
+        #expect(summary([], isAtWork: true).state == .atWork)
+        #expect(summary([Self.awaitsWindow], isAtWork: true).state == .stopped(.window))
+        #expect(summary([.finished], isAtWork: true).state == .finished)
+        #expect(summary([.aborting(by: "ana"), .aborted]).state == .aborted)
+    }
+
+    @Test func `an admitted node may be cordoned if the process has died or lost the API`() {
+        let lost = summary([Self.admitted, .halted(reason: "no answer", code: .clusterUnreachable)])
+        #expect(lost.state == .stopped(.crash) && lost.outNodes == ["a"])
+        #expect(summary([Self.admitted]).outNodes == ["a"])
+        #expect(summary([Self.admitted, Self.byService] + Self.halt).outNodes.isEmpty)
+    }
+
+    @Test func `nodes are left out only while they still need the maintenance`() {
+        let events: [Event] = [
+            .nodeFailed(node: "b", phase: .waiting, reason: "no mirror"), .skipped(node: "c", because: .notNeeded),
+            .skipped(node: "d", reason: "is held", code: .other),
+        ]
+        let ended = summary(Self.canary + events)
+        #expect(ended.leftOut == ["b": "no mirror", "d": "is held"] && ended.otherNodes == ["b", "c", "d"])
+        #expect(summary(events + [Self.awaitsWindow, Self.takenUp, .resumed]).leftOut.isEmpty)
+    }
+}

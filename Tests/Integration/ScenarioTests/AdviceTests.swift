@@ -1,0 +1,134 @@
+import ClusterModel
+import Planning
+import Simulation
+import Testing
+
+struct AdviceTests {
+    @Test(arguments: Cases.of(LastingAdvice.cases, SingleReplicas.cases, Vaults.cases))
+    func `who would be down is told, with advice that can be followed`(_ example: Case) throws { try example.check() }
+}
+
+/// What a finding advises has to last: operators take changes of their own objects back.
+private enum LastingAdvice {
+    /// A workload of one pod, and what manages it.
+    static func web(_ kind: String, app: String = "web", manager: String? = nil, _ spec: JSONValue = [:]) -> Situation {
+        Situation(workers: 2).controller(kind, "shop/web", app: app, manager: manager, template: spec)
+            .pod("shop/web-0", on: "w-1", of: kind, app: app, spec: spec)
+    }
+
+    @Cases static var cases: [Case] {
+        let twice = "accept the outage; if it can run twice, add a replica first"
+        Case("a second replica is asked for where its number is set")
+            .given(web("ReplicationController")).only("w-1").tells(.singleReplica)
+            .advising("\(twice): kubectl -n shop scale replicationcontroller web --replicas=2")
+            .given(web("StatefulSet", manager: "Prometheus/k8s")).only("w-1").tells(.singleReplica)
+            .advising("\(twice), in the Prometheus k8s that manages the StatefulSet")
+            .given(web("ReplicationController", manager: "DeploymentConfig/k8s")).only("w-1").tells(.singleReplica)
+            .advising("\(twice): kubectl -n shop scale deploymentconfig k8s --replicas=2")
+
+        // Rook writes the selector back, and an OSD has its data on a disk of the machine.
+        let pinned: [(app: String, manager: String?, fix: String)] = [
+            ("web", nil, "take kubernetes.io/hostname out of the pod's nodeSelector, if it can run elsewhere"),
+            (
+                "rook-ceph-mon", "CephCluster/k8s",
+                "let its operator move it: change where it may run in the CephCluster k8s"
+            ),
+            (
+                "rook-ceph-osd", "CephCluster/k8s",
+                "remove the OSD from Ceph first: mark it out, and purge it once its data has moved"
+            ),
+        ]
+        for (app, manager, fix) in pinned {
+            Case("a pod that names its node is moved by who wrote that: \(app)")
+                .given(web("StatefulSet", app: app, manager: manager, Spec.pinned(to: "w-1"))).leaving("w-1")
+                .obstacles([.pinnedPod]).advising(fix)
+        }
+
+        // Two controllers would do the same work, and two caches would answer differently.
+        Case("no command doubles a pod that may have data of its own")
+            .given(web("StatefulSet"), web("ReplicationController", ["volumes": [["name": "data", "emptyDir": [:]]]]))
+            .only("w-1").tells(.singleReplica).advising("accept the outage, and choose a quiet time for it")
+        Case("a budget for one pod names the object that sets the replicas")
+            .given(web("StatefulSet", manager: "Keycloak/login").budget("shop/web", ["minAvailable": 1])).only("w-1")
+            .obstacle().advising("raise the replicas to 2 in the Keycloak login, or lower minAvailable")
+
+        let worker = web("StatefulSet").budget("shop/worker", ["maxUnavailable": 1])
+        for replicas in [0, 1] {
+            Case("a budget without pods may be for a workload that rests: \(replicas) replicas")
+                .given(worker.controller("Deployment", "shop/worker", replicas: replicas)).tells(.emptyBudget)
+                .advising("nothing, if it is for Deployment shop/worker…", replicas == 0)
+        }
+        let resting = Situation(workers: 1).controller("Deployment", "shop/search", replicas: 0)
+            .controller("Deployment", "shop/worker", replicas: 0)
+        let mend = "correct its selector, or delete it"
+        Case("only a workload that the budget would select is named as the resting one")
+            .given(resting.budget("shop/b", ["maxUnavailable": 1], selecting: ["app": "worker"])).tells(.emptyBudget)
+            .advising("nothing, if it is for Deployment shop/worker, which has 0 replicas; otherwise \(mend)")
+            .given(resting.budget("shop/typo", ["maxUnavailable": 1])).tells(.emptyBudget).advising(mend)
+    }
+}
+
+/// Who is told to be down for a while, and what is advised against that.
+private enum SingleReplicas {
+    @Cases static var cases: [Case] {
+        // As `kubectl get nodes,pods` gives it.
+        for kind in ["ReplicaSet", "StatefulSet", "Cluster"] {
+            let one = Situation(workers: 3).pod("shop/web-1", on: "w-1", of: kind)
+            Case("a workload that the snapshot does not hold has as many replicas as pods: \(kind)")
+                .given(one).takes(count: 3).tells(.singleReplica, times: 1)
+                .given(one.pod("shop/web-2", on: "w-2", of: kind)).takes(count: 3).never(.singleReplica)
+        }
+        // Want of room can be mended.
+        Case("the only pod of such a workload does not wait for its node either where room is short")
+            .given(Situation().nodes(["w-1"], cpu: "8").nodes(["w-2"]).pod("shop/big", on: "w-1", cpu: "6"))
+            .only("w-1").obstacles([.noRoom])
+
+        // Two databases with disks of the only server keep it in service, as its PDB lets one of them go.
+        let slow = Spec.grace(3600).and(["volumes": [["name": "tmp", "emptyDir": [:]]]])
+        let held = Situation(workers: 1).nodes(["cp-1"], labels: Label.controlPlane)
+            .controller("StatefulSet", "shop/db", replicas: 2).budget("shop/db", ["maxUnavailable": 1])
+            .pods("shop/db", on: ["cp-1", "cp-1"], of: "StatefulSet", pinned: true)
+            .pod("shop/mail-x", on: "cp-1", spec: slow).pod("shop/wiki-x", on: "w-1", spec: slow)
+        Case("nobody is told of outages on a node that stays in service")
+            .given(held).takes(["w-1"]).obstacles(only: [.pinnedPod]).on("cp-1").never(.controlPlaneQuorum)
+            .finds(times: 3) { $0.severity == .warning && $0.pod != nil }.each { $0.pod?.name == "wiki-x" }
+            .then { $0.expect("rules", $0.findings.map(\.rule), [.slowShutdown, .singleReplica, .emptyDirectory]) }
+
+        // Its manifest says that the controller of Calico, for example, must not run twice. What the webhook's users notice says
+        // more than that it is down.
+        for (strategy, mayRunTwice) in [("Recreate", false), ("RollingUpdate", true)] {
+            let web = Situation(workers: 2)
+                .controller("Deployment", "shop/web", spec: ["strategy": ["type": .string(strategy)]])
+                .controller("ReplicaSet", "shop/web-1", app: "web", manager: "Deployment/web")
+                .pod("shop/web-1-x", on: "w-1", app: "web").service("shop/web")
+                .webhook("Validating", at: "shop/web", for: "CREATE secrets", ["failurePolicy": "Fail"])
+            Case("no second replica is advised for a Deployment that never runs two pods at once: \(strategy)")
+                .given(web).only("w-1").never(.singleReplica)
+                .tells(.loneWebhook).advising("…if it can run twice…", mayRunTwice)
+                .given(web.budget("shop/web", ["minAvailable": 1])).only("w-1")
+                .obstacle().advising("lower minAvailable to 0…", !mayRunTwice)
+        }
+    }
+}
+
+/// Servers of Vault and OpenBao, which keep the key to their data in memory only.
+private enum Vaults {
+    /// Three servers as their chart makes them, each on a node of its own.
+    static func servers(_ app: String, manager: String? = nil) -> Situation {
+        let labels = ["app.kubernetes.io/name": app, "component": "server"]
+        return Situation(workers: 3).controller("StatefulSet", "safe/x", replicas: 3, manager: manager)
+            .pods("safe/x", on: threeWorkers, of: "StatefulSet", labels: labels)
+    }
+
+    @Cases static var cases: [Case] {
+        for (app, program) in [("vault", "vault"), ("openbao", "bao")] {
+            Case("a server that comes back sealed is told of once, with the command that unseals it: \(app)")
+                .given(servers(app)).takes(count: 3).tells(.sealedVault, times: 1)
+                .advising("…: kubectl -n safe exec -ti x-0 -- \(program) operator unseal")
+        }
+        // Bank-Vaults has a pod beside them that unseals them.
+        Case("an injector is no server, and an operator unseals its servers itself")
+            .given(servers("vault-agent-injector"), servers("vault", manager: "Vault/vault"))
+            .takes(count: 3).never(.sealedVault)
+    }
+}

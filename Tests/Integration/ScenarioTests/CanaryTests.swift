@@ -1,0 +1,48 @@
+import ClusterModel
+import Planning
+import Testing
+
+struct CanaryTests {
+    private static let now = Instant(milliseconds: 1_798_000_000_000)
+
+    private static func policy(canary: Int, maxOut: Int) -> Policy {
+        Policy(maxOut: .count(maxOut), canary: Canary(nodes: canary, soak: .seconds(600)))
+    }
+
+    @Test(arguments: SampleClusters.names)
+    func `each sample cluster gets a proven plan with a canary`(name: String) throws {
+        let cluster = try SampleClusters.cluster(name)
+        let next = cluster.presentVersion.map { Version(major: $0.major, minor: $0.minor + 1) }
+        let requests: [(Campaign.Purpose?, Int)] = [(.service, 1), (next.map { .upgrade(to: $0) }, 2)]
+        for case (let purpose?, let canary) in requests {
+            let (policy, campaign) = (Self.policy(canary: canary, maxOut: 3), Campaign(purpose: purpose))
+            let plan = Situation.plan(campaign, policy, on: cluster, at: Self.now)
+            let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign)
+            #expect(verifier.brokenClaims(of: plan) == [], "\(purpose)")
+        }
+    }
+
+    @Test func `a canary whose nodes cannot leave together takes several waves, and then wider ones begin`() throws {
+        // The first node that can leave is alone in its zone.
+        let situation = Situation().each(["a": ["w-1"], "b": ["w-2", "w-3", "w-4", "w-5"]].sorted { $0.key < $1.key }) {
+            $0.nodes($1.value, labels: ["topology.kubernetes.io/zone": $1.key])
+        }
+        var policy = Self.policy(canary: 2, maxOut: 4)
+        policy.oneZoneAtATime = true
+        var plan = try situation.plan(Campaign(purpose: .service), policy)
+        #expect(plan.waves.prefix(while: \.isCanary).flatMap(\.nodes).count == 2, "\(plan.waves)")
+        #expect(try situation.claims(against: plan) == [])
+
+        func wave(_ number: Int, _ nodes: [String], isCanary: Bool) -> Wave {
+            Wave(number: number, rounds: 1, nodes: nodes, moves: [], isCanary: isCanary)
+        }
+        let first = wave(1, ["w-1"], isCanary: true)
+        plan.waves = [first, wave(2, ["w-2"], isCanary: true), wave(3, ["w-3", "w-4"], isCanary: false)]
+        #expect(try situation.claims(against: plan) == [])
+        plan.waves = [first, wave(2, ["w-2", "w-3"], isCanary: true)]
+        #expect(try situation.claims(against: plan) == [.wave(.canaryTooBig(3, limit: 2), wave: 2)])
+        // Earlier releases made such plans.
+        plan.waves = [first, wave(2, ["w-2", "w-3", "w-4"], isCanary: false)]
+        #expect(try situation.claims(against: plan) == [])
+    }
+}

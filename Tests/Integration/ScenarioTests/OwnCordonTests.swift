@@ -1,0 +1,60 @@
+import ClusterModel
+import Foundation
+import Planning
+import Simulation
+import Testing
+
+/// A plan accepts the cordon of its author, and nothing else on that node.
+struct OwnCordonTests {
+    private static let kim = "kim@bastion"
+    private static let waiver = Waiver.ownCordon(of: "w-1", by: kim, expires: Instant(milliseconds: 86_400_000))
+    private static let policy = Policy(waivers: [waiver])
+    private static let campaign = Campaign(purpose: .service, nodeNames: ["w-1"])
+    private static let hold: JSONValue = [Hold.annotation: "1970-01-03T00:00Z month-end run"]
+
+    private static func cordoned(by owner: String?) -> Situation {
+        let annotations: JSONValue = JSONValue(owner.map { [Node.cordonOwnerAnnotation: $0] } ?? [String: String]())
+        return Situation(workers: 2).pod("shop/web-1", on: "w-1").with("w-1", "spec.unschedulable", true)
+            .with("w-1", "metadata.annotations", annotations)
+    }
+
+    private static let others: [String: Situation] = [
+        "a colleague's cordon": cordoned(by: "lee@bastion"),
+        "a cordon by kubectl": cordoned(by: nil),
+        "a hold on the node": cordoned(by: kim).with("w-1", "metadata.annotations", adding: hold),
+        "a hold on a pod": cordoned(by: kim).with("web-1", "metadata.annotations", hold),
+    ]
+
+    /// By the verifier of a run, and by that of `evenkeel verify`.
+    private func verdicts(on plan: Plan, in situation: Situation) throws -> [Bool] {
+        let cluster = try situation.cluster()
+        return [
+            PlanVerifier(cluster: cluster, policy: plan.policy, campaign: plan.campaign, run: "run-1"),
+            PlanVerifier(beforeRunOn: cluster, policy: plan.policy, campaign: plan.campaign),
+        ].map { $0.brokenClaims(of: plan).isEmpty }
+    }
+
+    @Test func `the author's cordon is accepted`() throws {
+        let situation = Self.cordoned(by: Self.kim)
+        let plan = try situation.plan(Self.campaign, Self.policy)
+        #expect(plan.nodes == ["w-1"] && !plan.findings.contains { $0.rule == .expiredWaiver }, "\(plan.findings)")
+        #expect(try verdicts(on: plan, in: situation) == [true, true])
+    }
+
+    @Test(arguments: others.keys.sorted())
+    func `planner and verifier accept nothing else`(name: String) throws {
+        let situation = try #require(Self.others[name])
+        #expect(try situation.plan(Self.campaign, Self.policy).nodes == [])
+        let saved = try Self.cordoned(by: Self.kim).plan(Self.campaign, Self.policy)
+        #expect(try verdicts(on: saved, in: situation) == [false, false])
+    }
+
+    @Test(arguments: [true, false])
+    func `a saved plan keeps the owner, also one of a release that wrote it only into the reason`(hasKey: Bool) throws {
+        var plan = try Self.cordoned(by: Self.kim).plan(Self.campaign, Self.policy)
+        if !hasKey { plan.policy.waivers[0].cordonOwner = nil }
+        let data = try JSONEncoder().encode(PlanFile(plan))
+        #expect(String(decoding: data, as: UTF8.self).contains("cordonOwner") == hasKey)
+        #expect(try JSONDecoder().decode(PlanFile.self, from: data).plan().policy.waivers == [Self.waiver])
+    }
+}

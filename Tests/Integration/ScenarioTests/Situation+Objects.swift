@@ -1,0 +1,206 @@
+import Simulation
+
+/// An `id` is `NAMESPACE/NAME`, or a name alone. An owner is `KIND/NAME`. Members that are given replace the usual ones.
+extension Situation {
+    private static let versions: [String: [String]] = [
+        "apps/v1": ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "ControllerRevision"],
+        "batch/v1": ["Job"], "policy/v1": ["PodDisruptionBudget"],
+        "storage.k8s.io/v1": ["StorageClass", "CSINode", "CSIDriver", "CSIStorageCapacity"],
+        "admissionregistration.k8s.io/v1": ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"],
+    ]
+
+    /// Any object; `fields` are its members beside `apiVersion`, `kind` and `metadata`.
+    func object(
+        _ kind: String,
+        _ id: String,
+        api: String? = nil,
+        metadata: JSONValue = [:],
+        _ fields: JSONValue = [:]
+    ) -> Situation {
+        let version = api ?? Self.versions.first { $0.value.contains(kind) }?.key ?? "v1"
+        var object: JSONValue = ["apiVersion": .string(version), "kind": .string(kind), "metadata": metadata]
+        object["metadata", "name"] = .string(id.name)
+        object["metadata", "uid"] = .string("uid-\(kind)-\(id)")
+        if id.contains("/") { object["metadata", "namespace"] = .string(id.qualifier) }
+        return changed { $0.objects.append(object.and(fields)) }
+    }
+
+    /// Machines of 4 cores and 16 GiB that are Ready.
+    func nodes(
+        _ names: [String],
+        labels: [String: String] = [:],
+        annotations: [String: String] = [:],
+        version: String = "v1.35.4",
+        cpu: String = "4",
+        spec: JSONValue = [:],
+        status: JSONValue = [:]
+    ) -> Situation {
+        let usual: JSONValue = [
+            "allocatable": ["cpu": .string(cpu), "memory": "16Gi", "pods": "110"], "conditions": [Spec.ready("True")],
+            "nodeInfo": ["kubeletVersion": .string(version), "operatingSystem": "linux", "architecture": "amd64"],
+        ]
+        return each(names) { situation, name in
+            let own = JSONValue([Label.host: name, Label.system: "linux", "kubernetes.io/arch": "amd64"])
+            let metadata: JSONValue = ["labels": own.and(JSONValue(labels)), "annotations": JSONValue(annotations)]
+            return situation.object("Node", name, metadata: metadata, ["spec": spec, "status": usual.and(status)])
+        }
+    }
+
+    /// A pod that runs. `shop/web-1` belongs to the ReplicaSet `web`, and has the label `app=web`, unless more is said.
+    ///
+    /// - Parameters:
+    ///   - owner: a kind alone will do; nil for none.
+    ///   - pinned: it may run on this node only.
+    func pod(
+        _ id: String,
+        on node: String,
+        of owner: String? = "ReplicaSet",
+        app: String? = nil,
+        cpu: String = "100m",
+        ready: Bool = true,
+        pinned: Bool = false,
+        labels: [String: String] = [:],
+        annotations: [String: String] = [:],
+        spec: JSONValue = [:]
+    ) -> Situation {
+        let stem = id.name.lastIndex(of: "-").map { String(id.name[..<$0]) } ?? id.name
+        let owner = owner.map { $0.contains("/") ? $0 : "\($0)/\(stem)" }
+        let all = JSONValue(["app": app ?? owner?.name ?? stem]).and(JSONValue(labels))
+        let metadata: JSONValue = ["labels": all, "annotations": JSONValue(annotations)]
+        let usual: JSONValue = ["nodeName": .string(node), "containers": [Spec.container(cpu: cpu)]]
+        let status: JSONValue = ["phase": "Running", "conditions": [Spec.ready(ready ? "True" : "False")]]
+        let fields: JSONValue = ["spec": usual.and(pinned ? Spec.pinned(to: node) : [:]).and(spec), "status": status]
+        return object("Pod", id, metadata: metadata.and(Spec.owned(by: owner)), fields)
+    }
+
+    /// A pod of the workload `id` on each of the nodes. Those of a StatefulSet are numbered from 0, all others from 1.
+    ///
+    /// - Parameter broken: the number of one that is not Ready.
+    func pods(
+        _ id: String,
+        on nodes: [String],
+        of kind: String = "ReplicaSet",
+        cpu: String = "100m",
+        broken: Int? = nil,
+        pinned: Bool = false,
+        labels: [String: String] = [:],
+        spec: JSONValue = [:]
+    ) -> Situation {
+        each(zip((kind == "StatefulSet" ? 0 : 1)..., nodes)) { situation, place in
+            let (id, ready) = ("\(id)-\(place.0)", place.0 != broken)
+            return situation.pod(id, on: place.1, of: kind, cpu: cpu, ready: ready, pinned: pinned, labels: labels)
+                .with(id.name, "spec", adding: spec)
+        }
+    }
+
+    /// What the kubelets of these nodes run from a file, as `kube-system/NAME-NODE`.
+    ///
+    /// - Parameter broken: the node on which it is not Ready.
+    func staticPods(
+        _ name: String,
+        on nodes: [String],
+        broken: String? = nil,
+        labels: [String: String] = [:],
+        spec: JSONValue = [:]
+    ) -> Situation {
+        each(nodes) { situation, node in
+            let (id, ready) = ("kube-system/\(name)-\(node)", node != broken)
+            return situation.pod(id, on: node, of: "Node/\(node)", app: name, ready: ready, labels: labels, spec: spec)
+        }
+    }
+
+    /// A program of the control plane, as kubeadm runs it.
+    func program(_ name: String, _ tag: String, _ arguments: [String] = [], on node: String) -> Situation {
+        let command = Spec.list([name] + arguments)
+        let container: JSONValue = ["name": "\(name)", "image": "registry.example/\(name):\(tag)", "command": command]
+        return staticPods(name, on: [node], spec: ["containers": [container]])
+            .with("\(name)-\(node)", "metadata.annotations", JSONValue(Label.mirror))
+    }
+
+    /// A controller that makes pods of `app` with one container `main`.
+    ///
+    /// - Parameters:
+    ///   - cpu: what its template asks for.
+    ///   - manager: its own owner.
+    ///   - template: members of the template's spec.
+    func controller(
+        _ kind: String,
+        _ id: String,
+        app: String? = nil,
+        replicas: Int = 1,
+        cpu: String = "100m",
+        manager: String? = nil,
+        template: JSONValue = [:],
+        spec: JSONValue = [:],
+        status: JSONValue = [:]
+    ) -> Situation {
+        let template = Spec.template(app: app ?? id.name, cpu: cpu, template)
+        let usual: JSONValue = ["replicas": JSONValue(replicas), "template": template]
+        let metadata = Spec.owned(by: manager, uid: "x")
+        return object(kind, id, metadata: metadata, ["spec": usual.and(spec), "status": status])
+    }
+
+    /// A controller and its pods, one on each of the nodes, which are as its template says.
+    func workload(_ id: String, on nodes: [String], of kind: String = "ReplicaSet", spec: JSONValue = [:]) -> Situation
+    {
+        controller(kind, id, replicas: nodes.count, template: spec).pods(id, on: nodes, of: kind, spec: spec)
+    }
+
+    /// A StatefulSet of which only the number of its replicas is known.
+    func statefulSet(_ id: String, replicas: Int) -> Situation {
+        object("StatefulSet", id, ["spec": ["replicas": JSONValue(replicas)]])
+    }
+
+    /// - Parameter labels: of its pods; nil for the app of its own name.
+    func budget(_ id: String, _ rule: JSONValue, selecting labels: [String: String]? = nil) -> Situation {
+        let selector: JSONValue = ["selector": ["matchLabels": JSONValue(labels ?? ["app": id.name])]]
+        return object("PodDisruptionBudget", id, ["spec": selector.and(rule)])
+    }
+
+    /// In front of the app of its own name.
+    func service(_ id: String, _ spec: JSONValue = [:]) -> Situation {
+        let selector: JSONValue = ["selector": ["app": .string(id.name)]]
+        return object("Service", id, ["spec": selector.and(spec)])
+    }
+
+    /// A configuration with one webhook, which must not fail unless `fields` say so.
+    ///
+    /// - Parameters:
+    ///   - kind: `Mutating` or `Validating`.
+    ///   - service: the id of the one that answers, and whose name the configuration has.
+    ///   - request: what it judges, as `CREATE pods`.
+    func webhook(_ kind: String, at service: String, for request: String, _ fields: JSONValue = [:]) -> Situation {
+        let words = request.split(separator: " ")
+        let webhook: JSONValue = [
+            "name": "\(service.name).example",
+            "rules": [["operations": ["\(words[0])"], "resources": ["\(words[1])"]]],
+            "clientConfig": ["service": ["namespace": .string(service.qualifier), "name": .string(service.name)]],
+        ]
+        return object("\(kind)WebhookConfiguration", service.name, ["webhooks": [webhook.and(fields)]])
+    }
+
+    /// A PersistentVolume.
+    func volume(_ name: String, _ spec: JSONValue = Spec.disk(), mode: String? = "ReadWriteOnce") -> Situation {
+        object("PersistentVolume", name, ["spec": spec.and(Spec.access(mode))])
+    }
+
+    /// A PersistentVolumeClaim that is bound.
+    func claim(_ id: String, to volume: String, mode: String? = nil) -> Situation {
+        let spec = Spec.access(mode).and(["volumeName": .string(volume)])
+        return object("PersistentVolumeClaim", id, ["spec": spec, "status": ["phase": "Bound"]])
+    }
+
+    /// A driver that has registered on these nodes.
+    func driver(_ name: String, on nodes: [String], _ fields: JSONValue = [:]) -> Situation {
+        each(nodes) { situation, node in
+            let driver: JSONValue = ["name": .string(name), "nodeID": .string(node)]
+            return situation.object("CSINode", node, ["spec": ["drivers": [driver.and(fields)]]])
+        }
+    }
+}
+
+extension String {
+    /// Of `QUALIFIER/NAME`.
+    var name: String { String(split(separator: "/").last ?? "") }
+    var qualifier: String { String(prefix { $0 != "/" }) }
+}

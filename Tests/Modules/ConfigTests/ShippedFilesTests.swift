@@ -1,0 +1,148 @@
+import Config
+import Foundation
+import TestSupport
+import Testing
+import Yams
+
+extension Playbook {
+    fileprivate var scripts: [String] {
+        stages.flatMap { $0.prepare + $0.steps }.flatMap(\.scripts).map(\.text) + (needed.map { [$0] } ?? [])
+    }
+}
+
+@Suite struct ShippedFilesTests {
+    static let playbooks = [
+        "containerd-upgrade", "docker-upgrade", "k3s-upgrade", "kernel-reboot", "kubeadm-upgrade-bundle",
+        "kubeadm-upgrade-rpm", "kubeadm-upgrade-two-step", "kubeadm-upgrade", "node-replace", "os-patch-rpm",
+        "os-patch", "rke2-upgrade", "service-reboot",
+    ]
+
+    private func playbook(_ name: String) throws -> Playbook {
+        let path = "playbooks/\(name).yaml"
+        return try Playbook.load(file: path, text: Project.text(of: path))
+    }
+
+    @Test func `every playbook that is shipped is tested here`() throws {
+        let files = try FileManager.default.contentsOfDirectory(atPath: Project.file("playbooks").path)
+        #expect(files.filter { $0.hasSuffix(".yaml") }.sorted() == Self.playbooks.map { "\($0).yaml" })
+    }
+
+    @Test(arguments: playbooks)
+    func `a shipped playbook loads, and its scripts are shell that uses no variable that is not there`(
+        name: String
+    ) throws {
+        let playbook = try playbook(name)
+        #expect(playbook.name == name && !playbook.description.isEmpty)
+        #expect(PlaybookRole.allCases.allSatisfy { !playbook.steps(for: $0).isEmpty })
+        let machine = try Machine()
+        let known = Set(PlaybookEnvironment.names + playbook.inputs.map(\.name))
+        for script in Set(playbook.scripts) {
+            for shell in Machine.shells {
+                #expect(try machine.run(shell + ["-n"], input: script).code == 0, "\(script)")
+            }
+            for match in script.matches(of: /\$\{?([A-Z][A-Z_]+)/) {
+                #expect(known.contains(String(match.1)), "\(match.0)")
+            }
+        }
+    }
+
+    @Test(arguments: ["kubeadm-upgrade", "kubeadm-upgrade-bundle", "kubeadm-upgrade-rpm"])
+    func `a kubeadm upgrade ends with the restart of the kubelet`(name: String) throws {
+        let playbook = try playbook(name)
+        for role in PlaybookRole.allCases {
+            #expect(playbook.steps(for: role).last?.name == "restart kubelet")
+        }
+    }
+
+    @Test(arguments: ["kubeadm-upgrade-bundle", "kubeadm-upgrade-rpm", "kubeadm-upgrade-two-step"])
+    func `the playbooks for kubeadm differ only in the defaults of their inputs`(name: String) throws {
+        let (own, main) = (try playbook(name), try playbook("kubeadm-upgrade"))
+        #expect(own.stages == main.stages && own.requires == main.requires && own.needsPatch)
+        #expect(own.inputs.map(\.name).sorted() == main.inputs.map(\.name).sorted())
+    }
+
+    /// The library waits for locks, and keeps holds and configuration files.
+    @Test func `no playbook calls a package manager itself`() throws {
+        let scripts = try Self.playbooks.flatMap { try playbook($0).scripts }
+        #expect(scripts.filter { $0.contains(/\b(apt|apt-get|dpkg|dnf|rpm|zypper) +[a-z-]/) } == [])
+    }
+
+    @Test func `the example is the defaults, but for what there is none of by default`() throws {
+        var settings = try SiteSettings.load(file: "e", text: Project.text(of: "docs/evenkeel.example.yaml"))
+        #expect(settings.objectives.first == ObjectiveSettings(workload: GlobPattern("shop/web"), availability: 0.9995))
+        #expect(settings.objectives.map(\.name) == ["shop/web", "shop/* (tier=gold)"])
+        #expect(settings.probes.map(\.source) == ["http", "tcp", "command", "prometheus"])
+        #expect(settings.nodes.count == 2 && settings.policy.pools.count == 1)
+        #expect(settings.gates.count == 10 && settings.hooks.count == 3)
+        #expect(
+            settings.policy.canary == PolicySettings.Canary() && settings.policy.waivers.map(\.until) == ["2026-12-24"]
+        )
+        #expect(settings.maintenance.map(\.name) == ["patches"])
+        #expect(settings.deadMachines?.perDay == 1 && settings.balancer?.via == ["lb-1"])
+        (settings.nodes, settings.probes, settings.objectives, settings.gates, settings.hooks) = ([], [], [], [], [])
+        (settings.maintenance, settings.deadMachines, settings.switchOver, settings.balancer) = ([], nil, nil, nil)
+        (settings.policy.pools, settings.policy.canary, settings.policy.waivers, settings.ssh.written) = (
+            [], nil, [], []
+        )
+        #expect(settings == .default)
+    }
+
+    @Test func `the example writes every default out`() throws {
+        let example = try #require(try Yams.compose(yaml: Project.text(of: "docs/evenkeel.example.yaml"))?.mapping)
+        let empty = example.flatMap { key, value -> [String] in
+            guard let section = value.mapping else {
+                return value.scalar?.string.isEmpty == true ? [key.string ?? ""] : []
+            }
+            return section.filter { $0.value.scalar?.string.isEmpty == true }.map {
+                "\(key.string ?? "").\($0.key.string ?? "")"
+            }
+        }
+        #expect(
+            empty.sorted() == [
+                "ca", "cluster", "compose.hosts", "ecs.cluster", "ecs.endpoint", "ecs.profile", "ecs.region",
+                "kubernetes.context", "kubernetes.kubeconfig", "kubernetes.nodeConditions", "orders.from", "orders.key",
+                "orders.reports", "orders.signers", "orders.site", "policy.perZone", "report.contract",
+                "report.customer", "secrets", "ssh.config", "ssh.identity", "ssh.jump", "ssh.knownHosts", "ssh.port",
+                "ssh.sudoPasswordFile", "ssh.user", "swarm.socket", "swarm.via", "timeouts.pod",
+            ]
+        )
+    }
+
+    @Test(arguments: SettingsSection.allCases)
+    func `every key of the settings is in the example and documented`(section: SettingsSection) throws {
+        let example = try #require(try Yams.compose(yaml: Project.text(of: "docs/evenkeel.example.yaml")))
+        let found = keys(of: section.rawValue.split(separator: ".").map(String.init), in: example)
+        #expect(found == Set(section.keys))
+        let reference = try Project.text(of: "docs/configuration.md")
+        for key in section.keys {
+            let path = section.rawValue.isEmpty ? key : "\(section.rawValue).\(key)"
+            #expect(reference.contains("`\(path)`"), "\(path)")
+        }
+    }
+
+    /// The keys of the mappings at a path such as `nodes[]`, `match`.
+    private func keys(of path: [String], in node: Yams.Node) -> Set<String> {
+        guard let first = path.first else { return Set(node.mapping?.keys.compactMap(\.string) ?? []) }
+        let rest = Array(path.dropFirst())
+        guard first.hasSuffix("[]") else { return node[first].map { keys(of: rest, in: $0) } ?? [] }
+        let items = node[String(first.dropLast(2))]?.sequence.map(Array.init) ?? []
+        return items.reduce(into: []) { $0.formUnion(keys(of: rest, in: $1)) }
+    }
+
+    @Test(arguments: PlaybookSection.allCases)
+    func `every key of a playbook is documented`(section: PlaybookSection) throws {
+        let reference = try Project.text(of: "docs/playbook-reference.md")
+        for key in section.keys { #expect(reference.contains("| `\(key)` |"), "\(section): \(key)") }
+        for name in PlaybookEnvironment.names { #expect(reference.contains("| `\(name)` |")) }
+    }
+
+    @Test func `the example in the guide is a playbook`() throws {
+        let guide = try Project.text(of: "docs/playbooks.md")
+        let example = try #require(guide.firstMatch(of: /(?s)```yaml\n(.*?)```/))
+        let playbook = try Playbook.load(file: "docs/playbooks.md", text: String(example.1))
+        #expect(playbook.steps(for: .firstControlPlane).count > playbook.steps(for: .worker).count)
+        for script in playbook.stages.flatMap(\.steps).flatMap(\.scripts) {
+            #expect(try Machine().run(["sh", "-n"], input: script.text).code == 0)
+        }
+    }
+}

@@ -1,0 +1,104 @@
+import BackendAPI
+import ClusterModel
+import Foundation
+import HTTP
+import Support
+import Testing
+
+@testable import Docker
+
+/// The running swarm that `Tests/Lab/swarm.sh` has made, as described by the folder in `EVENKEEL_SWARM_LAB`.
+private enum SwarmLab {
+    static let folder = ProcessInfo.processInfo.environment["EVENKEEL_SWARM_LAB"]
+
+    static func connect(_ managers: String...) async throws -> SwarmCluster {
+        let folder = try #require(folder)
+        let routes = managers.map { LocalEngine(socket: "\(folder)/\($0)/docker.sock") }
+        return try await SwarmCluster.connect(by: routes, time: SystemTime())
+    }
+}
+
+@Suite(.serialized, .enabled(if: SwarmLab.folder != nil, "start it with Tests/Lab/swarm.sh"), .timeLimit(.minutes(3)))
+struct RealSwarmTests {
+    @Test func `one run at a time has the swarm, and leaves no trace of its lease`() async throws {
+        let (one, other) = (try await SwarmLab.connect("m1"), try await SwarmLab.connect("m2"))
+        #expect(try await one.acquireLease(holder: "one", duration: .seconds(30)) == .held)
+        #expect(try await one.acquireLease(holder: "one", duration: .seconds(30)) == .held)
+        guard case .heldBy("one", _) = try await other.acquireLease(holder: "two", duration: .seconds(30)) else {
+            Issue.record("two runs have the swarm")
+            return
+        }
+        #expect(try await other.breakLock(of: "one") == nil)
+        #expect(try await other.acquireLease(holder: "two", duration: .seconds(30)) == .held)
+        // The first one finds out before it changes anything.
+        await #expect(throws: ControlError.self) { _ = try await one.cordon(node: "w1", owner: "one") }
+        try await other.releaseLease(holder: "two")
+        #expect(try await other.lock() == nil)
+        #expect(try await other.list("/configs").isEmpty)
+        await one.shutdown()
+        await other.shutdown()
+    }
+
+    @Test func `a service leaves its host without missing a task, and is as it was afterwards`() async throws {
+        let cluster = try await SwarmLab.connect("m1", "m2")
+        let service = try await create("leaver", on: "w1", in: cluster)
+        let spec = try #require(try await cluster.read("/services/\(service)"))["Spec"]
+        var fewest = Int.max
+        #expect(try await cluster.cordon(node: "w1", owner: "run-1") == .cordoned)
+        #expect(try await cluster.cordon(node: "w1", owner: "run-2") == .foreign(owner: "run-1"))
+        for task in try await tasks(service, cluster) {
+            let pod = PodID(namespace: "default", name: task.id)
+            #expect(try await cluster.evict(pod: pod, uid: task.id) == .admitted)
+        }
+        try await until("w1 is empty") {
+            let tasks = try await tasks(service, cluster)
+            fewest = min(fewest, tasks.count { $0.state == .running && !$0.isStopping })
+            let left = try await cluster.tasks(on: hostID("w1", cluster))
+            return left.isEmpty && tasks.allSatisfy { $0.node != nil }
+        }
+        #expect(fewest >= 2)
+        try await cluster.vacate(node: "w1", owner: "run-1")
+        #expect(try await cluster.uncordon(node: "w1", owner: "run-1") == .uncordoned)
+        #expect(try await cluster.read("/services/\(service)")?["Spec"] == spec)
+        let host = try #require(try await cluster.host(named: "w1"))
+        #expect(host.availability == .active && host.labels.isEmpty)
+        #expect(try await cluster.api.exchange(.DELETE, "/services/\(service)").isSuccess)
+        await cluster.shutdown()
+    }
+
+    /// Two tasks side by side.
+    private func create(_ name: String, on host: String, in cluster: SwarmCluster) async throws -> String {
+        let closed = try await cluster.list("/nodes").map { SwarmNode(json: $0) }.filter { $0.hostName != host }
+        for node in closed { try await cluster.changeHost(node.id) { $0.spec(.pause, owner: nil) } }
+        let spec = #"""
+            {"Name": "\#(name)", "Labels": {}, "Mode": {"Replicated": {"Replicas": 2}},
+             "TaskTemplate": {"ContainerSpec": {"Image": "lab/app", "Env": ["START=0"]}, "Placement": {}}}
+            """#
+        let answer = try await cluster.api.exchange(.POST, "/services/create", Data(spec.utf8))
+        try #require(answer.isSuccess, "\(answer.message)")
+        let id = try JSONValue(answer.body)["ID"].text
+        try await until("\(name) runs") {
+            try await tasks(id, cluster).count { $0.state == .running } == 2
+        }
+        for node in closed { try await cluster.changeHost(node.id) { $0.spec(.active, owner: nil) } }
+        return id
+    }
+
+    private func tasks(_ service: String, _ cluster: SwarmCluster) async throws -> [SwarmTask] {
+        try await cluster.list("/tasks", where: ["service": [service]]).map { SwarmTask(json: $0) }.filter(\.isLive)
+    }
+
+    private func hostID(_ name: String, _ cluster: SwarmCluster) async throws -> String {
+        try #require(try await cluster.host(named: name)).id
+    }
+
+    private func until(_ what: String, _ isTrue: () async throws -> Bool) async throws {
+        let end = ContinuousClock.now + .seconds(90)
+        while ContinuousClock.now < end {
+            if try await isTrue() { return }
+            try await Task.sleep(for: .milliseconds(200))
+        }
+        Issue.record("waited in vain until \(what)")
+        throw CancellationError()
+    }
+}

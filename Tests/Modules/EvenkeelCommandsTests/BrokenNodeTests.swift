@@ -1,0 +1,64 @@
+import Simulation
+import Testing
+
+extension Processes {
+    /// A step ends well, and leaves a node that is Ready but cannot start pods.
+    struct BrokenNodeTests {
+        private func breakFirstNode(of site: Site) async throws -> (node: String, result: Tool.Result) {
+            try site.configure("timeouts: {nodeReady: 2s}")
+            try await site.plan("--max-out 1")
+            var broken = ""
+            let result = try await site.whileStepWaits(exits: 4) { node in
+                broken = node
+                await site.server.withCluster { $0.setPodNetwork(node: node, works: false) }
+            }
+            #expect(site.serviced == [broken])
+            #expect(await site.cordoned() == [broken])
+            try await site.run("status", exits: nil).prints(broken, "plugin")
+            return (broken, result)
+        }
+
+        @Test func `the probe pod keeps the node cordoned, and the run goes on after the repair`() async throws {
+            try await Site.with(script: Site.waiting) { site in
+                let (node, result) = try await breakFirstNode(of: site)
+                result.omits("uncordoned")
+                #expect(await site.pods(on: node).isEmpty)
+                await site.server.withCluster { $0.setPodNetwork(node: node, works: true) }
+                try await site.run("resume").omits("not proven")
+                await site.expectServiced()
+            }
+        }
+
+        @Test func `without the right to create pods, the first pod finds it, and starts elsewhere`() async throws {
+            var cluster = Site.cluster()
+            cluster.faults.forbidsPodCreation = true
+            try await Site.with(script: Site.waiting, cluster: cluster) { site in
+                try await withThrowingTaskGroup(of: Void.self) { group in
+                    // The kubelets report often, so that the run does not have to wait a minute for each node.
+                    group.addTask {
+                        while true {
+                            for node in Site.workers { await site.setReady(node, true) }
+                            try await Task.sleep(for: .milliseconds(300))
+                        }
+                    }
+                    defer { group.cancelAll() }
+                    let (node, result) = try await breakFirstNode(of: site)
+                    result.says("no right to create it")
+                    await site.server.withCluster { $0.setPodNetwork(node: node, works: true) }
+                    try await site.run("resume")
+                    await site.expectServiced()
+                }
+            }
+        }
+
+        @Test func `a node outside the plan that turns NotReady is in the log and in the report`() async throws {
+            try await Site.planned(script: Site.waiting) { site in
+                try await site.whileStepWaits { _ in await site.setReady(Site.bystander, false) }
+                    .says("\(Site.bystander): turned NotReady: container runtime network not ready")
+                    .prints("NotReady outside their maintenance: \(Site.bystander)")
+                let periods = try await site.run("report --output json").json.at("nodesNotReady")
+                #expect(periods.array?.map { $0.at("node").string } == [Site.bystander])
+            }
+        }
+    }
+}

@@ -1,0 +1,176 @@
+import ClusterModel
+import Foundation
+import Simulation
+import Subprocess
+import Testing
+
+extension Processes {
+    /// A node whose machine is dead, drained by `evenkeel drain --powered-off` and `--off-check`.
+    struct DeadNodeTests {
+        private static let taint = "node.kubernetes.io/out-of-service"
+        private let drain = "drain worker-1 --powered-off worker-1"
+
+        /// A practice site whose `worker-1` has been cut off for long; `body` gets the pods on it.
+        private func withDeadNode(_ body: (PracticeSite, [String]) async throws -> Void) async throws {
+            var cluster = Site.cluster(now: Site.now + .seconds(-400))
+            // Each kubelet has reported once.
+            cluster.advance(to: cluster.now + .seconds(330))
+            try await PracticeSite.with(cluster: cluster.losing("worker-1")) { site in
+                let pods = await site.pods(on: "worker-1")
+                try #require(!pods.isEmpty)
+                try await body(site, pods)
+            }
+        }
+
+        @Test func `a machine is emptied without it once the operator says it is off, and not before`() async throws {
+            let refusals = [
+                ("--powered-off worker-2", "is not the node to drain"),
+                ("--off-check 'echo on; false'", "is not proven off by `echo on; false`"),
+                ("--delete-node", "add --powered-off or --off-check"),
+            ]
+            try await withDeadNode { site, pods in
+                for (options, clue) in refusals {
+                    let result = try await site.run("drain worker-1 \(options)", exits: nil)
+                    #expect(result.complains(clue).status != .exited(0))
+                }
+                try await site.run("drain worker-2 --powered-off worker-2", exits: 1).says("is Ready")
+                let forecast = try await site.run("\(drain) --dry-run")
+                for pod in pods { forecast.prints(pod) }
+                #expect(await site.writes().isEmpty)
+
+                let json = try await site.run("\(drain) --output json").json
+                #expect(json.at("podsRemoved").array?.count == pods.count)
+                #expect(json.at("proof").string?.hasPrefix("by the word of ops@") == true)
+                #expect(await site.pods(on: "worker-1").isEmpty)
+                #expect(await !site.isOutOfService("worker-1"))
+                #expect(await site.cordoned() == ["worker-1"])
+                #expect(await site.annotations(of: "worker-1")["evenkeel.io/out-of-service-by"] == nil)
+                let marks = await site.writes().filter { $0.hasPrefix("PATCH /api/v1/nodes/worker-1") }
+                #expect(marks.count == 3, "a cordon, the taint, and its end")
+            }
+        }
+
+        @Test(arguments: [true, false])
+        func `a dead node can be deleted, which is the only way without the taint`(knowsTaint: Bool) async throws {
+            try await withDeadNode { site, _ in
+                if !knowsTaint {
+                    await site.setServerVersion(Version(major: 1, minor: 20))
+                    try await site.run(drain, exits: 1).says("--delete-node")
+                    #expect(await site.writes().isEmpty)
+                }
+                try await site.run("\(drain) --delete-node").prints("its Node object is deleted")
+                #expect(await site.isDeleted("worker-1"))
+                #expect(await site.pods(on: "worker-1").isEmpty)
+            }
+        }
+
+        @Test func `what cannot be emptied in time keeps no taint`() async throws {
+            try await withDeadNode { site, pods in
+                await site.hold(pods[0])
+                try await site.run("\(drain) --timeout 2s", exits: 4).says(pods[0])
+                #expect(await !site.isOutOfService("worker-1"))
+                #expect(await site.cordoned() == ["worker-1"])
+            }
+        }
+
+        /// No way leads to the address of everybody.
+        private static let silent = "255.255.255.255"
+
+        /// Writes settings by which the machine of `worker-1` is at this host.
+        private func place(at host: String, _ site: PracticeSite) async throws {
+            try await site.shell("touch known_hosts; test -e id || ssh-keygen -q -t ed25519 -N '' -f id")
+            let login = "ssh: {knownHosts: known_hosts, identity: id, user: ops, port: 9}\n"
+            try site.scratch.write(login, to: "evenkeel.yaml")
+            try site.configure("nodes: [{match: {name: worker-1}, ssh: {host: \(host)}}]")
+        }
+
+        @Test func `only a machine that is silent is off, whatever its BMC says`() async throws {
+            try await withDeadNode { site, _ in
+                let drain = #"drain worker-1 --off-check 'test "$NODE" = worker-1'"#
+                // Nothing listens on port 9 of 127.0.78.1, and a refusal comes from a machine that runs.
+                for host in ["127.0.78.1", "no-such-host.invalid"] {
+                    try await place(at: host, site)
+                    try await site.run(drain, exits: 1).says("is not proven off")
+                    #expect(await site.writes().isEmpty, "\(host)")
+                }
+                try await place(at: Self.silent, site)
+                try await site.run(drain)
+            }
+        }
+
+        @Test func `evenkeel maintain frees the pods of a dead machine by itself`() async throws {
+            try await withDeadNode { site, _ in
+                try await place(at: Self.silent, site)
+                try site.configure(#"deadMachines: {offCheck: 'test "$NODE" = worker-1', after: 1s}"#)
+                try site.configure(#"hooks: [{on: [blocked], command: "cat >> told"}]"#)
+                try await site.run("maintain --once")
+                #expect(await site.pods(on: "worker-1").isEmpty)
+                #expect(await !site.isOutOfService("worker-1"))
+                #expect(try site.scratch.text("told").contains("worker-1 is off"))
+            }
+        }
+
+        @Test func `the agent frees the pods of a dead machine too`() async throws {
+            try await withDeadNode { site, _ in
+                try await place(at: Self.silent, site)
+                try site.configure(#"deadMachines: {offCheck: 'test "$NODE" = worker-1', after: 1s}"#)
+                try site.configure("orders: {from: orders, signers: signers}")
+                try await site.run("agent --once")
+                #expect(await site.pods(on: "worker-1").isEmpty)
+            }
+        }
+
+        @Test func `a new pod knows how many nodes were freed today`() async throws {
+            try await withDeadNode { site, _ in
+                try await place(at: Self.silent, site)
+                try site.configure("deadMachines: {offCheck: 'true', after: 1s}")
+                var pod = site.tool
+                pod.variables["KUBERNETES_SERVICE_HOST"] = "127.0.0.1"
+                try await pod.run("maintain --once --state-dir first".words).says("worker-1 is off")
+                try await pod.run("maintain --once --state-dir second".words).ends(.exited(0))
+                #expect(try site.scratch.text("second/maintenance/machines.json").contains(#""node":"worker-1""#))
+            }
+        }
+
+        /// As a drain leaves `worker-1` that is killed before the machine comes back.
+        private func leaveMarked(_ site: PracticeSite, by owner: JSONValue? = nil) async throws {
+            try await site.run("cordon worker-1")
+            let person = try #require(await site.annotations(of: "worker-1")["evenkeel.io/cordoned-by"])
+            let taint: JSONValue = ["key": .string(Self.taint), "value": "nodeshutdown", "effect": "NoExecute"]
+            await site.annotate("worker-1", ["evenkeel.io/out-of-service-by": owner ?? person])
+            await site.patch("worker-1", ["spec": ["taints": [taint]]])
+        }
+
+        @Test func `uncordon removes a killed drain's taint, cordon or not, and names that of others`() async throws {
+            try await PracticeSite.with { site in
+                try await leaveMarked(site)
+                try await site.run("doctor", exits: nil).prints("out-of-service-taint")
+                try await site.run("uncordon worker-1")
+                #expect(await !site.isOutOfService("worker-1"))
+
+                try await leaveMarked(site)
+                await site.cordon("worker-1", false)
+                try await site.run("uncordon worker-1")
+                #expect(await !site.isOutOfService("worker-1"))
+
+                try await leaveMarked(site, by: "kim@desk")
+                try await site.run("uncordon worker-1", exits: 1).prints("kubectl taint node worker-1 \(Self.taint)-")
+                #expect(await site.isOutOfService("worker-1"))
+                #expect(await site.cordoned().isEmpty)
+            }
+        }
+
+        @Test func `uncordon removes the marks of a run from a node that kubectl has uncordoned`() async throws {
+            let marks = [
+                "evenkeel.io/cordoned-by": "run-1", "evenkeel.io/kept-from-scale-down": "true",
+                "karpenter.sh/do-not-disrupt": "true", "cluster-autoscaler.kubernetes.io/scale-down-disabled": "true",
+            ]
+            try await PracticeSite.with { site in
+                await site.annotate("worker-1", JSONValue(marks))
+                try await site.run("uncordon worker-1").prints("the marks that run-1 left on it are removed")
+                let left = await site.annotations(of: "worker-1")
+                #expect(marks.keys.allSatisfy { left[$0] == nil })
+            }
+        }
+    }
+}

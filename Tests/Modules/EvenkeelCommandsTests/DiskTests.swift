@@ -1,0 +1,122 @@
+import Foundation
+import Simulation
+import Subprocess
+import TestSupport
+import Testing
+
+extension Processes {
+    /// Real disks that fill up or fail, under the real program.
+    struct DiskTests {
+        /// Mounting takes more than being root: a container may lack `CAP_SYS_ADMIN`, bit 21 of the effective ones.
+        static let canMount: Bool = {
+            let status = (try? String(contentsOfFile: "/proc/self/status", encoding: .utf8)) ?? ""
+            let line = status.split(separator: "\n").first { $0.hasPrefix("CapEff:") }
+            let bits = line.flatMap { UInt64($0.dropFirst(7).filter { !$0.isWhitespace }, radix: 16) } ?? 0
+            return bits & (1 << 21) != 0 && FileManager.default.fileExists(atPath: "/dev/loop-control")
+        }()
+
+        enum Trouble: CaseIterable, Sendable {
+            /// Somebody else's file takes all the room there is.
+            case full
+            /// The file system finds an error of its disk, and turns itself read-only.
+            case readOnly
+        }
+
+        @Test(.enabled(if: canMount), arguments: Thoroughness.cases(1, among: Trouble.allCases))
+        func `The disk is full or read-only`(trouble: Trouble) async throws {
+            try await Site.planned(isBystanderCordoned: true) { site in
+                try await Disk.with(site.scratch, at: "state") { disk in
+                    var shown: [String] = []
+                    var isBroken = false
+                    let failed = try await site.tool.run(["run", "plan.json", "--verbose"]) { line in
+                        if !isBroken, line.contains("worker-") { shown.append(line) }
+                        guard !isBroken, line.contains("drained") else { return false }
+                        isBroken = true
+                        try await disk.suffer(trouble)
+                        return false
+                    }
+                    let last = try #require(failed.errorLines.last)
+                    switch trouble {
+                    // The reserve beside the journal takes what is still to be said: the run ends or halts, as others do.
+                    case .full: #expect([.exited(0), .exited(4)].contains(failed.status), "\(failed.errors)")
+                    case .readOnly:
+                        failed.ends(.exited(1))
+                        #expect(
+                            last.contains("journal.sqlite") && last.contains("check the free disk space"),
+                            "\(last)"
+                        )
+                    }
+                    for node in await site.cordoned() where node != Site.bystander {
+                        #expect(last.contains(node), "\(node) is cordoned, and nobody says so: \(last)")
+                    }
+                    try await disk.recover()
+                    // What was said to have happened is there, to the last line.
+                    let run = try #require(try await site.status().at("run").string)
+                    let story = try await site.run("history show \(run)")
+                    for line in shown { story.prints(line.split(separator: " ").suffix(2).joined(separator: " ")) }
+                    if failed.status != .exited(0) { try await site.run("resume") }
+                    await site.expectDoneOnce()
+                }
+            }
+        }
+
+        @Test(.enabled(if: canMount))
+        func `a state folder that cannot be written is refused before anything is done`() async throws {
+            try await Site.planned { site in
+                try await Disk.with(site.scratch, at: "state") { disk in
+                    try await disk.suffer(.readOnly)
+                    try await site.run("run plan.json --quiet", exits: 1).complains("/state")
+                    await site.expectServiced([])
+                    try await disk.recover()
+                    try await site.finish("run plan.json")
+                }
+            }
+        }
+    }
+}
+
+/// A small file system of its own, on a loop device.
+private struct Disk {
+    private let scratch: Scratch
+    private let folder: String
+
+    static func with(_ scratch: Scratch, at name: String, _ body: (Disk) async throws -> Void) async throws {
+        let disk = Disk(scratch: scratch, folder: try scratch.makeFolder(name).folder)
+        try await disk.shell("truncate -s 12M disk.img && mkfs.ext4 -q -F -m 0 disk.img")
+        try await disk.mount()
+        do { try await body(disk) } catch {
+            try? await disk.shell("umount \"$0\"")
+            throw error
+        }
+        try await disk.shell("umount \"$0\"")
+    }
+
+    private func mount() async throws { try await shell("mount -o loop,errors=remount-ro disk.img \"$0\"") }
+
+    func suffer(_ trouble: Processes.DiskTests.Trouble) async throws {
+        switch trouble {
+        case .full: try await shell("dd if=/dev/zero of=\"$0/others\" bs=4k status=none 2>/dev/null || true")
+        // What an unreadable block does: the kernel takes it for one.
+        case .readOnly:
+            try await shell("echo 1 >\"/sys/fs/ext4/$(basename \"$(findmnt -no SOURCE \"$0\")\")/trigger_fs_error\"")
+        }
+    }
+
+    /// Room is made, or the disk repaired.
+    ///
+    /// What is mounted afterwards is a copy: the servers of other tests, each with a view of its own of what is mounted,
+    /// may keep the old one in use, and a disk in use stays as broken as it is.
+    func recover() async throws {
+        try await shell("rm -f \"$0/others\" 2>/dev/null; sync -f \"$0\"; umount \"$0\"")
+        try await shell("cp disk.img copy.img && mv copy.img disk.img")
+        try await shell("fsck.ext4 -p disk.img >/dev/null || test $? -lt 4")
+        try await mount()
+    }
+
+    /// Runs a line of shell in the scratch folder; `$0` is where the disk is mounted.
+    private func shell(_ script: String) async throws {
+        let tool = Tool(folder: scratch.folder, variables: ["PATH": "/usr/sbin:/usr/bin"], program: "/bin/sh")
+        let result = try await tool.run(["-c", script, folder])
+        try #require(result.status == .exited(0), result.transcript)
+    }
+}

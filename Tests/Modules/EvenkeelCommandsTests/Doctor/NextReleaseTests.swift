@@ -1,0 +1,63 @@
+import BackendAPI
+import ClusterModel
+import Planning
+import Testing
+
+@testable import EvenkeelCommands
+
+/// `doctor` agrees with `plan upgrade` about the next minor.
+struct NextReleaseTests {
+    private static let now = Instant(milliseconds: 1_795_000_000_000)
+    private static let servers = ["cp-1", "cp-2", "cp-3"]
+
+    private func cluster(at version: String = "1.33.4", etcd: String) -> Cluster {
+        let labels = ["node-role.kubernetes.io/control-plane": ""]
+        var cluster = Cluster(
+            nodes: Self.servers.map {
+                Node(name: $0, labels: labels, allocatable: .zero, kubeletVersion: Version(version))
+            }
+        )
+        for name in Self.servers { cluster.memberVersions[name] = Version(etcd) }
+        return cluster
+    }
+
+    @Test(arguments: [[], ["cp-1"], servers, ["members-older-than-3.5.26"]])
+    func `old members of etcd are broken exactly if the plan has an obstacle`(waived: [String]) {
+        let cluster = cluster(etcd: "3.5.21")
+        let waivers = waived.map {
+            Waiver(rule: .versionNote, subject: $0, reason: "new", expires: Self.now + .seconds(60))
+        }
+        let campaign = Campaign(purpose: .upgrade(to: Version(major: 1, minor: 34, patch: 3)))
+        let plan = CampaignPlanner(
+            cluster: cluster,
+            policy: Policy(waivers: waivers),
+            campaign: campaign,
+            createdAt: Self.now
+        ).plan()
+        let found = Diagnosis(of: cluster, HealthReport(), waivers: waivers, at: Self.now).findings
+            .filter { $0.subject == "1.34" }
+        #expect(found.map(\.severity) == [plan.obstacles.isEmpty ? .warning : .broken])
+        #expect(found.first?.fix == plan.findings.first { $0.rule == .versionNote }?.fix)
+    }
+
+    @Test func `what stops only a later minor is a warning`() {
+        let found = Diagnosis(of: cluster(at: "1.32.3", etcd: "3.5.21"), HealthReport(), at: Self.now).findings
+        #expect(found.filter { $0.check == "next-release" }.map(\.severity) == [.warning])
+    }
+
+    /// After a rollback, in a trial, and after an upgrade that has kept the flag.
+    @Test(arguments: [("1.33.4", "1.33.4", "warning"), ("1.34.3", "1.33.4", "warning"), ("1.34.3", "1.34.3", "broken")])
+    func `a control plane with an emulated version is named`(server: String, kubelet: String, severity: String) {
+        var cluster = cluster(at: kubelet, etcd: "3.6.5")
+        cluster.serverVersion = Version(server)
+        if server != "1.33.4" { cluster.emulatedVersion = Version("1.33") }
+        cluster.evidence.arguments = [
+            ComponentArgument(component: "kube-apiserver", name: "--emulated-version", value: "1.33", node: "cp-1")
+        ]
+        let diagnosis = Diagnosis(of: cluster, HealthReport(), at: Self.now)
+        let found = diagnosis.findings.filter { $0.check == "emulated-version" }
+        #expect(found.map(\.severity.rawValue) == [severity])
+        #expect(found.allSatisfy { $0.message.contains("=1.33 (cp-1)") && $0.fix.contains("kubeadm-config") })
+        #expect(diagnosis.nextReleases.first?.missing == 1)
+    }
+}

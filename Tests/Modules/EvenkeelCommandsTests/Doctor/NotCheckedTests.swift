@@ -1,0 +1,110 @@
+import BackendAPI
+import ClusterModel
+import Planning
+import Testing
+
+@testable import EvenkeelCommands
+
+/// Neither `plan upgrade` nor `doctor` takes what it does not know for good news.
+struct NotCheckedTests {
+    private static let now = Instant(milliseconds: 1_795_000_000_000)
+
+    private func cluster(at version: String = "1.34.3", notes: [SourceNote] = []) -> Cluster {
+        var cluster = Cluster(
+            nodes: [Node(name: "w-1", allocatable: .zero, kubeletVersion: Version(version))],
+            notes: notes
+        )
+        cluster.evidence.seenNodes = ["w-1"]
+        return cluster
+    }
+
+    private func findings(_ rule: Finding.Rule, _ cluster: Cluster, to target: String = "1.35.1") throws -> [String] {
+        let campaign = Campaign(purpose: .upgrade(to: try #require(Version(target))))
+        return CampaignPlanner(cluster: cluster, policy: Policy(), campaign: campaign, createdAt: Self.now).plan()
+            .findings.filter { $0.rule == rule }.map { "\($0.severity): \($0.message)" }
+    }
+
+    private func diagnosis(_ cluster: Cluster, _ report: HealthReport = HealthReport()) -> Diagnosis {
+        Diagnosis(of: cluster, report, at: Self.now)
+    }
+
+    private func expectMissed(_ message: String, in cluster: Cluster) throws {
+        #expect(try findings(.notChecked, cluster) == ["warning: \(message)"])
+        let found = diagnosis(cluster)
+        #expect(found.findings.map { "\($0.severity): \($0.message)" } == ["warning: \(message)"])
+        #expect(found.notes.last == "not fully checked for 1.35; not fully checked for 1.36")
+        #expect(found.nextReleases.map(\.fullyChecked) == [false, false])
+    }
+
+    @Test func `an API that the cluster does not have is no unknown`() throws {
+        #expect(try findings(.notChecked, cluster(notes: [.notServed(kind: "csinodes")])).isEmpty)
+        let text = diagnosis(cluster(notes: [.notServed(kind: "csinodes")])).text
+        #expect(text.hasSuffix("ready for 1.35; ready for 1.36\nNothing is wrong."))
+    }
+
+    @Test func `lists that may not be read are named by the check that needs them`() throws {
+        let kinds = ["validatingwebhookconfigurations", "mutatingwebhookconfigurations"]
+        try expectMissed(
+            "could not check admission webhooks: the user may not list \(kinds[1]), \(kinds[0])",
+            in: cluster(notes: kinds.map { .notPermitted(kind: $0) })
+        )
+    }
+
+    private struct WithoutMetrics: HealthSource {
+        func healthReport() -> HealthReport { HealthReport() }
+        func deprecatedAPIs() throws -> [DeprecatedAPI] { throw ControlError.unreachable("503") }
+    }
+
+    @Test func `metrics that do not come are named with the reason`() async throws {
+        var cluster = cluster()
+        cluster.evidence.merge(try await WithoutMetrics().upgradeEvidence())
+        try expectMissed("could not check whether clients use removed APIs: 503", in: cluster)
+    }
+
+    @Test func `an add-on beyond the table is named`() throws {
+        var cluster = cluster()
+        cluster.evidence.addOns = [RunningAddOn(name: "Cilium", release: Version("1.99.0"))]
+        try expectMissed(
+            "could not check the add-on Cilium 1.99.0: this Evenkeel does not know that release",
+            in: cluster
+        )
+    }
+
+    @Test func `a node that could not be asked is named`() throws {
+        var machines = MachineEvidence()
+        machines.add(ControlError.unreachable("no route"), of: "w-1")
+        var cluster = cluster()
+        cluster.evidence.merge(machines.evidence)
+        let message = "warning: could not check the kubelet's arguments on w-1: no route"
+        #expect(try findings(.notChecked, cluster) == [message])
+        #expect(diagnosis(cluster).notes.last == "not fully checked for 1.35; not fully checked for 1.36")
+    }
+
+    @Test func `the doctor does not say ready if a part of the health report is missing`() {
+        var report = HealthReport()
+        report.unseen = ["the deprecated APIs in use: 503"]
+        let text = diagnosis(cluster(), report).text
+        #expect(text.contains("not fully checked for 1.35") && text.hasSuffix("0 broken, 1 warning, 0 notes."))
+    }
+
+    @Test func `releases after the last one of the table are not checked`() throws {
+        let message =
+            "could not check what later releases of Kubernetes remove: this Evenkeel knows releases up to 1.38"
+        #expect(try findings(.notChecked, cluster(at: "1.40.2"), to: "1.41.0") == ["warning: \(message)"])
+        #expect(try findings(.notChecked, cluster(at: "1.37.2"), to: "1.38.0").isEmpty)
+        #expect(try findings(.notChecked, cluster(at: "1.41.0"), to: "1.41.1").isEmpty)
+        #expect(diagnosis(cluster(at: "1.38.0")).findings.map(\.message) == [message])
+        #expect(diagnosis(cluster(at: "1.37.0")).notes.last == "ready for 1.38; not fully checked for 1.39")
+    }
+
+    @Test func `an add-on that ended long ago is missing for both next releases, and is named once`() throws {
+        var cluster = cluster()
+        cluster.evidence.addOns = [RunningAddOn(name: "Cilium", release: Version("1.15.7"))]
+        let message = "Cilium 1.15.7 supports Kubernetes up to 1.29"
+        let summary = "add-ons recognised by their images: Cilium 1.15.7; other images were not checked"
+        #expect(try findings(.addOn, cluster) == ["warning: \(message)", "note: \(summary)"])
+        let found = diagnosis(cluster)
+        #expect(found.findings.map(\.message) == [message])
+        #expect(found.notes == [summary, "1 thing has to change before 1.35; 1 thing has to change before 1.36"])
+    }
+}

@@ -1,0 +1,139 @@
+import ClusterModel
+import Foundation
+import Simulation
+import TestSupport
+import Testing
+
+extension Processes {
+    /// `evenkeel drain`, `cordon`, `uncordon` and `lock` as processes against the practice API.
+    struct DrainTests {
+        @Test
+        func
+            `a dry run tells each pod's fate, and a drain leaves an empty node in the person's name and whole workloads`()
+            async throws
+        {
+            try await PracticeSite.with { site in
+                await site.setServerVersion(Version(major: 1, minor: 36, patch: 0))
+                for command in ["cordon", "drain", "uncordon"] {
+                    try await site.run("\(command) worker-9", exits: 64).says("worker-9")
+                }
+                let pods = await site.pods(on: "worker-1")
+                let forecast = try await site.run("drain worker-1 --dry-run --output json").json.at("pods")
+                #expect(forecast.at("pod").strings.map { $0.replacing(/.*\//, with: "") }.sorted() == pods)
+                #expect(forecast.at("fate").items.allSatisfy { $0 == "evicted" })
+                #expect(forecast.at("to").items.allSatisfy { $0.string?.hasPrefix("worker-") == true })
+                #expect(await site.writes().isEmpty)
+
+                let drained = try await site.run("drain worker-1 --output json").json
+                #expect(drained.at("podsGone").array?.count == pods.count)
+                #expect(await site.pods(on: "worker-1").isEmpty)
+                #expect(await site.cordoned() == ["worker-1"])
+                let owner = await site.annotations(of: "worker-1")["evenkeel.io/cordoned-by"]?.string
+                #expect(owner?.hasPrefix("ops@") == true)
+                let web = await site.send("GET", "/apis/apps/v1/namespaces/shop/deployments/web")
+                #expect(web.at("status.readyReplicas") == 3)
+                #expect(await site.send("GET", Site.lease).at("spec.holderIdentity").string?.isEmpty != false)
+                #expect(await !site.writes().contains { $0.hasSuffix("/status") }, "no conditions before 1.37")
+            }
+        }
+
+        @Test func `a report lists a drain by hand as work, and how long the node was out of service`() async throws {
+            try await Site.with { site in
+                for line in ["drain worker-2", "uncordon worker-2", "cordon worker-3", "uncordon worker-3"] {
+                    try await site.run("\(line) --state-dir state")
+                }
+                let work = try await site.run("report --last 1h --output json --state-dir state").json
+                #expect(work.at("runs.purpose") == ["drain worker-2"])
+                #expect(work.at("nodes.node") == ["worker-2", "worker-3"])
+                #expect(work.at("nodes.services") == [1, 0])
+                #expect(work.at("nodes.secondsOutOfService").items.allSatisfy { (0.01..<600).contains($0.figure) })
+            }
+        }
+
+        @Test func `an obstacle is named before anything is touched, and a waiver answers for it`() async throws {
+            let bare: JSONValue = [
+                "apiVersion": "v1", "kind": "Pod", "metadata": ["name": "debug", "namespace": "shop"],
+                "spec": ["nodeName": "worker-1", "containers": [["name": "c", "image": "i"]]],
+            ]
+            try await PracticeSite.with { site in
+                await site.send("PATCH", Site.databaseBudget, ["spec": ["maxUnavailable": 0]])
+                try await site.run("drain worker-1 --dry-run", exits: 3).prints("data/postgres", "To do first")
+                await site.send("PATCH", Site.databaseBudget, ["spec": ["maxUnavailable": 1]])
+                await site.send("POST", "/api/v1/namespaces/shop/pods", bare)
+                try await site.run("drain worker-1", exits: 3).prints("shop/debug", "BLOCKED")
+                #expect(await site.cordoned().isEmpty)
+                #expect(await !site.writes().contains { $0.contains("eviction") })
+                try await site.run("drain worker-1 --waive 'bare-pod shop/debug until 2099-12-24: nobody needs it'")
+                #expect(await site.pods(on: "worker-1").isEmpty)
+            }
+        }
+
+        /// Somebody's finalizer holds a pod of `worker-1`, which `body` gets.
+        private func withHeldPod(_ body: (PracticeSite, String) async throws -> Void) async throws {
+            try await PracticeSite.with { site in
+                let pod = try #require(await site.pods(on: "worker-1").first { $0.hasPrefix("cart") })
+                await site.hold(pod)
+                try await body(site, pod)
+            }
+        }
+
+        @Test func `a drain that cannot end gives the node back and says which pod holds it, and why`() async throws {
+            try await withHeldPod { site, pod in
+                let last = try await site.run("drain worker-1 --timeout 3s", exits: 4).errorLines.last ?? ""
+                #expect(last.contains(pod) && last.contains("example.com/hold"), "\(last)")
+                #expect(await site.cordoned().isEmpty)
+            }
+        }
+
+        @Test func `a cordon is undone by its owner only, and one that a drain finds stays nobody's`() async throws {
+            try await PracticeSite.with { site in
+                await site.cordon("worker-1")
+                try await site.run("drain worker-1")
+                #expect(await site.pods(on: "worker-1").isEmpty)
+                try await site.run("uncordon worker-1", exits: 1)
+                #expect(await site.cordoned() == ["worker-1"])
+                try await site.run("uncordon worker-1 --owner nobody")
+                try await site.run("cordon worker-1 worker-2 --dry-run")
+                #expect(await site.cordoned().isEmpty)
+
+                try await site.run("cordon worker-1 worker-2")
+                await site.annotate("worker-2", ["evenkeel.io/cordoned-by": "run-1"])
+                let result = try await site.run("uncordon worker-1 worker-2 --output json", exits: 1).says("worker-2")
+                #expect(try result.json.at("nodes.changed") == [true, false])
+                #expect(await site.cordoned() == ["worker-2"])
+            }
+        }
+
+        @Test func `while another run has the cluster nothing is changed, until its lock is broken`() async throws {
+            let now = "\(Site.now)".replacing("Z", with: "000Z")
+            let lease: JSONValue = [
+                "apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": ["name": "evenkeel"],
+                "spec": [
+                    "holderIdentity": "run-7 kim@desk 60ca276c", "leaseDurationSeconds": 3600, "renewTime": "\(now)",
+                ],
+            ]
+            try await PracticeSite.with { site in
+                await site.send("POST", "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases", lease)
+                try await site.run("lock show", exits: nil).prints("run-7 kim@desk 60ca276c has the cluster")
+                for command in ["cordon", "drain"] { try await site.run("\(command) worker-1", exits: 1).says("run-7") }
+                #expect(await site.cordoned().isEmpty)
+                for other in ["run-8", "run", "kim@desk"] {
+                    try await site.run("lock break --holder \(other)", exits: 1)
+                }
+                try await site.run("lock break --holder run-7")
+                try await site.run("lock show").prints("no run is active")
+                try await site.run("cordon worker-1")
+            }
+        }
+
+        @Test(.thorough) func `a drain whose lock is broken stops without another eviction`() async throws {
+            try await withHeldPod { site, _ in
+                async let drain = site.run("drain worker-1 --timeout 60s", exits: 1)
+                while await site.cordoned().isEmpty { try await Task.sleep(for: .milliseconds(10)) }
+                await site.send("PATCH", Site.lease, ["spec": ["holderIdentity": "run-thief"]])
+                try await drain.says("run-thief")
+                #expect(await site.cordoned() == ["worker-1"])
+            }
+        }
+    }
+}

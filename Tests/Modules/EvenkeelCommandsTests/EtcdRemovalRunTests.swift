@@ -1,0 +1,60 @@
+import Simulation
+import Testing
+
+extension Processes {
+    /// `evenkeel drain --delete-node` beside three real members of etcd.
+    struct EtcdMemberTests {
+        private let drain = "drain cp-3 --powered-off cp-3 --delete-node"
+        private let removal = "removed through cp-1; 2 are left"
+
+        /// The cluster has not heard of `cp-3` for long.
+        private func withMembers(_ body: (PracticeSite, EtcdMembers) async throws -> Void) async throws {
+            var cluster = Site.cluster()
+            for (index, address) in EtcdMembers.addresses.enumerated() {
+                let labels = ["node-role.kubernetes.io/control-plane": ""]
+                cluster.create(.node(name: "cp-\(index + 1)", labels: labels, address: address))
+            }
+            try await PracticeSite.with(cluster: cluster.losing("cp-3")) { site in
+                try await EtcdMembers.with(site.scratch) { try await body(site, $0) }
+            }
+        }
+
+        @Test func `a control-plane node leaves etcd through the others, once its member is silent`() async throws {
+            try await withMembers { site, etcd in
+                try await site.run(drain, exits: 1).says("that machine is not off")
+                try await etcd.kill(3)
+                try await site.run("\(drain) --dry-run").prints("would be \(removal)")
+                #expect(try await etcd.names() == ["cp-1", "cp-2", "cp-3"])
+                #expect(await site.writes().isEmpty)
+
+                try await site.run(drain).says("is \(removal)")
+                #expect(try await etcd.names() == ["cp-1", "cp-2"])
+                #expect(await site.isDeleted("cp-3"))
+            }
+        }
+
+        @Test func `a campaign that replaces it takes its member out first, and tells of it`() async throws {
+            try await withMembers { site, etcd in
+                try await etcd.kill(3)
+                try await site.savePlan("replace cp-3 --delete-node")
+                try await site.run("run plan.json --powered-off cp-3 --state-dir state")
+                #expect(try await etcd.names() == ["cp-1", "cp-2"])
+                #expect(await site.isDeleted("cp-3"))
+                try await site.scratch.run("history show cp-3 --state-dir state").prints("is \(removal)")
+            }
+        }
+
+        @Test func `without a majority a member and its node stay, unless etcd is left to others`() async throws {
+            try await withMembers { site, etcd in
+                try await etcd.kill(3)
+                // The second machine is out of reach, so nobody knows how its member is.
+                try site.configure("nodes: [{match: {name: cp-2}, ssh: {host: 127.0.79.9}}]")
+                try await site.run(drain, exits: 1)
+                    .says("2 must be healthy, and 1 was", "127.0.79.9", "--no-remove-etcd-member")
+                #expect(await site.writes().isEmpty)
+                try await site.run("\(drain) --no-remove-etcd-member")
+                #expect(try await etcd.names() == ["cp-1", "cp-2", "cp-3"])
+            }
+        }
+    }
+}

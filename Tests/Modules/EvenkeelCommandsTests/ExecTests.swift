@@ -1,0 +1,141 @@
+import Foundation
+import Simulation
+import Subprocess
+import TestSupport
+import Testing
+
+extension Processes {
+    /// `evenkeel exec` and `evenkeel facts` as processes against a real sshd, without a cluster.
+    struct ExecTests {
+        private static let addresses = (1...3).map { "127.0.79.\($0)" }
+
+        /// A folder with a server for three machines, its keys and a hosts file.
+        private struct Rack: Workplace {
+            let scratch: Scratch
+            let port: Int
+
+            var login: String {
+                "--port \(port) --user \(NSUserName()) --identity client_key --known-hosts known_hosts"
+            }
+            var exec: String { "exec --hosts-file hosts \(login)" }
+            var jump: String { "\(NSUserName())@127.0.79.1:\(port)" }
+        }
+
+        private func withRack(_ body: (Rack) async throws -> Void) async throws {
+            try await Scratch.with { scratch in
+                try scratch.write("# the rack\n\n" + Self.addresses.joined(separator: "\n") + "\n", to: "hosts")
+                try await SSHServer.with(scratch, addresses: Self.addresses) {
+                    try await body(Rack(scratch: scratch, port: $0.port))
+                }
+            }
+        }
+
+        /// These lines from each machine, behind its address.
+        private func everywhere(_ lines: String...) -> String {
+            Self.addresses.flatMap { address in lines.map { "\(address): \($0)\n" } }.joined()
+        }
+
+        @Test func `a command runs once on every address, with its input and the address as a prefix`() async throws {
+            try await withRack { rack in
+                let script = "echo out; echo err >&2; echo x >>\(rack.scratch.path("count"))"
+                let result = try await rack.run("\(rack.exec) -- '\(script)'")
+                #expect(result.output == everywhere("out") && result.errors == everywhere("err"), result.transcript)
+                #expect(rack.scratch.lines("count").count == 3)
+                try await rack.run("exec --hosts-file - \(rack.login) -- 'echo hi'", input: "127.0.79.2\n127.0.79.2\n")
+                    .prints(exactly: "127.0.79.2: hi\n")
+                try await rack.run("\(rack.exec) --stdin - -- cat", input: "a\nb\n")
+                    .prints(exactly: everywhere("a", "b"))
+                try rack.scratch.write("echo \"$1\"\n", to: "script")
+                try await rack.run("\(rack.exec) --stdin script -- 'sh -s hi'").prints(exactly: everywhere("hi"))
+                try await rack.run("\(rack.exec) --jump \(rack.jump) -- 'echo hi'").prints(exactly: everywhere("hi"))
+            }
+        }
+
+        @Test func `facts are a table, and JSON has every machine, also those that cannot be reached`() async throws {
+            try await withRack { rack in
+                let facts = "facts --hosts-file hosts \(rack.login)"
+                let rows = try await rack.run(facts).output.split(separator: "\n")
+                #expect(rows.map { String($0.prefix { $0 != " " }) } == ["NODE"] + Self.addresses)
+
+                let hosts = ["127.0.79.1", "127.0.79.99"]
+                try rack.scratch.write(hosts.joined(separator: "\n") + "\n", to: "hosts")
+                let asked = try await rack.run("\(facts) --output json", exits: 1)
+                #expect(asked.errorLines.last == "evenkeel: 1 of 2 failed")
+                try #require(try asked.json.at("node").strings == hosts)
+                let (found, lost) = (try asked.json.items[0].at("facts"), try asked.json.items[1])
+                #expect(found.at("kernel").string?.isEmpty == false && found.at("bootID").string?.count == 36)
+                #expect(found.at("disks.path").strings.contains("/"))
+                #expect(lost.at("facts").isNull && lost.at("error").string?.isEmpty == false)
+
+                try await rack.run("\(rack.exec) -- true", exits: 1).says("evenkeel: 1 of 2 failed")
+                let ran = try await rack.run("\(rack.exec) --output json -- 'exit 3'", exits: 1)
+                #expect(ran.errorLines.last == "evenkeel: 2 of 2 failed")
+                #expect(try ran.json.at("node").strings == hosts)
+                #expect(try ran.json.at("exitStatus") == [3, .null])
+                #expect(try ran.json.at("error").items.last?.string?.contains(hosts[1]) == true)
+            }
+        }
+
+        @Test func `a command that outlives its time is given up, and Ctrl-C says what it broke off`() async throws {
+            try await withRack { rack in
+                try await rack.run("\(rack.exec) --timeout 1s -- 'tail -f /dev/null'", exits: 1)
+                    .says("evenkeel: 3 of 3 failed")
+                // Only the first machine ends.
+                let script =
+                    "echo out; echo err >&2; mkdir \(rack.scratch.path("first")) && exit; exec tail -f /dev/null"
+                let words = "\(rack.exec) --parallel 1 -- '\(script)'".words
+                let result = try await rack.tool.run(words, with: .interrupt) { $0.hasSuffix(": err") }
+                result.ends(.exited(130)).prints(exactly: "127.0.79.1: out\n")
+                let last = "evenkeel: interrupted on 2 of 3 machines: a command that has begun may continue there\n"
+                #expect(result.errors.hasSuffix(last), result.transcript)
+            }
+        }
+
+        @Test func `new servers are trusted only on request, and held to their key from then on`() async throws {
+            try await withRack { rack in
+                let (strict, accepting) = ("\(rack.exec) -- true", "\(rack.exec) --accept-new-host-keys -- true")
+                try rack.scratch.write("", to: "known_hosts")
+                try await rack.run(strict, exits: 1).says("unknown host key")
+                try await rack.run(accepting)
+                #expect(rack.scratch.lines("known_hosts").count == 3)
+                try await rack.run(strict)
+                // Another key under the same names, as after a new installation, or with somebody in between.
+                let stranger = try rack.scratch.text("stranger_key.pub").split(separator: " ")[1]
+                try rack.scratch.replace(/AAAA\S+/, with: String(stranger), in: "known_hosts")
+                #expect(try await rack.run(accepting, exits: 1).errors.ranges(of: "SHA256:").count > 1)
+                #expect(rack.scratch.lines("known_hosts").count == 3)
+            }
+        }
+
+        @Test func `an encrypted key that nobody can be asked about is one clear line`() async throws {
+            try await withRack { rack in
+                try await rack.shell("ssh-keygen -q -p -P '' -N 'open sesame' -f client_key")
+                try await rack.run("\(rack.exec) -- true", exits: 1).says("passphrase")
+            }
+        }
+
+        @Test func `the ssh configuration gives what nobody else does`() async throws {
+            try await withRack { rack in
+                let config = """
+                    Host m2
+                      HostName 127.0.79.2
+                      ProxyJump \(rack.jump)
+                    Host m1
+                      HostName 127.0.79.1
+                    Host *
+                      User nobody-at-all
+                      Port \(rack.port)
+                      IdentityFile \(rack.scratch.path("client_key"))
+                      UserKnownHostsFile \(rack.scratch.path("known_hosts"))
+                      BindInterface lo
+                    """
+                try rack.scratch.write(config, to: "ssh_config")
+                try rack.scratch.write("m1\nm2\n", to: "hosts")
+                try rack.configure("ssh: {config: ssh_config, user: \(NSUserName())}")
+                let result = try await rack.run("exec --hosts-file hosts --output json -- 'echo hi'")
+                #expect(try result.json.at("node") == ["m1", "m2"])
+                #expect(result.errors.ranges(of: "bindinterface is not supported").count == 1)
+            }
+        }
+    }
+}

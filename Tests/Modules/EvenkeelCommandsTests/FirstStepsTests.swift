@@ -1,0 +1,67 @@
+import Foundation
+import Simulation
+import Testing
+
+@testable import EvenkeelCommands
+
+/// What people do before their first plan: `evenkeel init`, `doctor` and `completion`.
+struct FirstStepsTests {
+    @Test func `the settings that init writes are enough to plan and to log in`() async throws {
+        try await Site.with { site in
+            try site.scratch.remove("evenkeel.yaml")
+            let login = "--user \(NSUserName()) --port \(site.port) --identity client_key --known-hosts known_hosts"
+            let written = try await site.run("init --kubeconfig kubeconfig \(login)")
+            // One node of the practice cluster has no machine.
+            written.prints("Login works on 4 of 5 nodes.", "  worker-5: ")
+            #expect(written.output.hasSuffix("Next:  evenkeel doctor --ssh\n"))
+            try await site.run("plan maintenance --selector role!=bystander")
+            try await site.run("exec --selector role!=bystander -- true")
+
+            let text = try site.scratch.text("evenkeel.yaml")
+            try await site.run("init --kubeconfig kubeconfig \(login)", exits: 64).says("stays as it is")
+            #expect(try site.scratch.text("evenkeel.yaml") == text)
+        }
+    }
+
+    @Test func `the doctor finds nothing where all is well, and names what is broken with a fix`() async throws {
+        try await PracticeSite.with { site in
+            let bill = try await site.run("doctor --output json").json
+            #expect(bill.at("nodes") == 5 && bill.at("checksPassed").figure > 0)
+            #expect(!bill.at("findings.severity").strings.contains("broken"))
+            #expect(await site.writes().isEmpty)
+            await site.send("PATCH", Site.databaseBudget, ["spec": ["maxUnavailable": 0]])
+            await site.server.withCluster { $0.setReady(node: "worker-5", false) }
+            try await site.run("doctor", exits: 1)
+                .prints("data/postgres", "impossible-budget", "worker-5", "node-not-ready", "fix:", "broken")
+        }
+    }
+
+    @Test func `the doctor names what has to change before the next releases of Kubernetes`() async throws {
+        try await Site.with { site in
+            try await site.run("doctor", exits: nil).prints("ready for 1.37; 1 thing has to change before 1.38")
+            // One of the site's nodes does not answer over SSH.
+            try await site.run("doctor --ssh", exits: nil).prints("not fully checked for 1.37", "worker-5 over SSH")
+                .prints("worker-1 runs containerd://1.7.24: from 1.38 on", "(and 4 others like it) [next-release]")
+        }
+    }
+
+    @Test func `what is broken is red on a terminal, and a file has no colours`() {
+        let text = "1 thing is broken.\n  BROKEN  w-1 is not Ready\n  NOTE  BROKEN  stays plain here"
+        let colored = DoctorCommand.colored(text, color: true).split(separator: "\n")
+        #expect(colored[0] == "1 thing is broken.")
+        #expect(colored[1].hasPrefix("\u{1B}[31") && colored[1].hasSuffix("w-1 is not Ready"))
+        #expect(colored[2].hasSuffix("BROKEN  stays plain here"))
+        #expect(DoctorCommand.colored(text, color: false) == text)
+    }
+
+    @Test func `bash completes the commands`() async throws {
+        let script = #"""
+            "$0" completion bash > words
+            exec bash -c '. ./words
+                COMP_WORDS=(evenkeel pla) COMP_CWORD=1 COMP_LINE="evenkeel pla" COMP_POINT=12
+                _evenkeel evenkeel pla evenkeel
+                echo "${COMPREPLY[@]}"'
+            """#
+        try await Scratch.with { try await $0.shell(script).prints(exactly: "plan playbook\n") }
+    }
+}

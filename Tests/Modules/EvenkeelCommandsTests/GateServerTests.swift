@@ -1,0 +1,158 @@
+import ClusterModel
+import Config
+import Execution
+import NIOHTTP1
+import Rollout
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import EvenkeelCommands
+@testable import Monitoring
+
+extension Processes {
+    /// Gates and webhooks against a server that lives.
+    struct GateServerTests {
+        private typealias Kind = GateSettings.Kind
+
+        private static func vector(_ values: String...) -> String {
+            let rows = values.map { #"{"metric":{},"value":[1795413600.1,"\#($0)"]}"# }.joined(separator: ",")
+            return #"{"status":"success","data":{"resultType":"vector","result":[\#(rows)]}}"#
+        }
+
+        private static func obstacle(_ kind: GateSettings.Kind) async throws -> String? {
+            try await SystemGates().obstacle(at: GateSettings(name: "gate", kind: kind), variables: [:], in: nil)
+        }
+
+        @Test(arguments: [(200, true), (302, true), (404, false), (503, false)])
+        func `an HTTP gate is open where the page answers well`(status: Int, isOpen: Bool) async throws {
+            try await WebServer.serve { server in
+                server.answer(status: status)
+                let obstacle = try await Self.obstacle(.http("\(server.url)/healthz"))
+                #expect((obstacle == nil) == isOpen, "\(obstacle ?? "")")
+                if !isOpen { #expect(obstacle?.contains("answers \(status)") == true, "\(obstacle ?? "")") }
+                #expect(server.asked.first?.path == "/healthz")
+            }
+        }
+
+        @Test func `a TCP gate is open while somebody listens, and says that nobody does`() async throws {
+            var port = 0
+            try await WebServer.serve { server in
+                port = server.port
+                let obstacle = try await Self.obstacle(.tcp(host: "127.0.0.1", port: port))
+                #expect(obstacle == nil)
+            }
+            let closed = try await Self.obstacle(.tcp(host: "127.0.0.1", port: port))
+            #expect(closed == "127.0.0.1:\(port) refuses the connection")
+            let silent = try await Self.obstacle(.http("http://127.0.0.1:\(port)/"))
+            #expect(silent != nil)
+        }
+
+        struct Answer: Sendable {
+            var body: String
+            var below: Double?
+            var above: Double?
+            /// What the obstacle says; nil where the gate is open.
+            var clue: String?
+        }
+
+        static let answers = [
+            Answer(body: vector("0.4"), below: 1),
+            Answer(body: vector("0.4", "3"), below: 1, clue: "3.0, not below 1.0"),
+            Answer(body: vector("12"), above: 10),
+            Answer(body: vector("9"), above: 10, clue: "9.0, not above 10.0"),
+            Answer(body: vector("NaN"), below: 1, clue: "no number"),
+            Answer(body: vector(), below: 1, clue: "no value"),
+            Answer(body: #"{"data":{"resultType":"scalar","result":[1795413600,"0.2"]}}"#, below: 1),
+            Answer(body: "<html>", below: 1, clue: "no instant vector"),
+        ]
+
+        @Test(arguments: answers)
+        func `a Prometheus gate goes by the values of its query`(answer: Answer) async throws {
+            try await WebServer.serve { server in
+                server.answer(answer.body)
+                let (query, url) = ("sum(rate(http_5xx[5m])) + 0", server.url)
+                let gate = Kind.prometheus(query: query, server: url, below: answer.below, above: answer.above)
+                let obstacle = try await Self.obstacle(gate)
+                #expect((obstacle == nil) == (answer.clue == nil), "\(obstacle ?? "")")
+                if let clue = answer.clue { #expect(obstacle?.contains(clue) == true, "\(obstacle ?? "")") }
+                let line = server.asked.first?.path ?? ""
+                #expect(line.hasPrefix("/api/v1/query?query=sum(rate(http_5xx"), "\(line)")
+                // A plus sign would be read as a space.
+                #expect(line.contains("%2B"), "\(line)")
+            }
+        }
+
+        private static let halted = Event.halted(reason: "no \"room\"")
+
+        /// Tells a hook of these events, and answers the notes that it leaves for people.
+        private func tell(
+            _ hook: HookSettings,
+            _ events: Event...,
+            time: LeapTime = LeapTime(longest: .seconds(15))
+        ) async throws -> [String] {
+            let now = Instant(milliseconds: 1_795_413_600_000)
+            let run = RunRecord(id: "run-1", startedAt: now, startedBy: "a", cluster: "shop", plan: "")
+            let notes = Mutex<[String]>([])
+            let hooks = HookRunner([hook], run: run, time: time) { note in notes.withLock { $0.append(note) } }
+            let value = try await hooks.during {
+                for event in events { hooks.tell(.event(event, at: now)) }
+                return 7
+            }
+            #expect(value == 7, "no hook costs the run its result")
+            return notes.withLock { $0 }
+        }
+
+        @Test func `a webhook is told once more until it has understood, in JSON`() async throws {
+            let script: WebServer.Script = { .text("", status: $0.number == 0 ? 500 : 204) }
+            try await WebServer.serve(script) { server async throws in
+                let hook = HookSettings(moments: [.halted], target: .webhook("\(server.url)/hook"), retries: 3)
+                // Nobody asked to be told of the second.
+                #expect(try await tell(hook, Self.halted, .finished) == [])
+                #expect(server.asked.count == 2)
+                for request in server.asked {
+                    #expect(request.method == "POST" && request.path == "/hook")
+                    #expect(request.headers["content-type"] == ["application/json"])
+                    #expect(request.body.contains(#""event" : "halted""#), "\(request)")
+                    #expect(request.body.contains(#""reason" : "no \"room\"""#), "\(request)")
+                    #expect(request.body.contains(#""cluster" : "shop""#) && request.body.contains(#""run" : "run-1""#))
+                }
+            }
+        }
+
+        @Test func `a webhook gets the receiver's own shape, and gets it again`() async throws {
+            let script: WebServer.Script = { .text("", status: $0.number == 0 ? 503 : 200) }
+            try await WebServer.serve(script) { server async throws in
+                let hook = HookSettings(
+                    moments: [.nodeFailed],
+                    target: .webhook("\(server.url)/chat"),
+                    body: .object(["text": .text("{{cluster}}/{{node}}: {{reason}}"), "icon": .null])
+                )
+                let failed = Event.nodeFailed(node: "n1", phase: .servicing, reason: "no \"room\"\n{{node}}")
+                #expect(try await tell(hook, failed) == [])
+                #expect(server.asked.count == 2)
+                for request in server.asked {
+                    #expect(request.body.contains(#""text" : "shop/n1: no \"room\"\n{{node}}""#), "\(request)")
+                    #expect(request.body.contains(#""icon" : null"#))
+                }
+            }
+        }
+
+        @Test func `what a hook was not told by the end is named`() async throws {
+            let hook = HookSettings(moments: [.nodeFailed, .halted], target: .command("sleep 60"))
+            let failed = Event.nodeFailed(node: "n1", phase: .servicing, reason: "exit 3")
+            let notes = try await tell(hook, failed, Self.halted, time: LeapTime())
+            #expect(notes == ["evenkeel: a hook was not notified in time of nodeFailed (n1), halted"])
+        }
+
+        @Test func `a webhook that never understands costs the run nothing but a note`() async throws {
+            try await WebServer.serve { server in
+                server.answer(status: 500)
+                let hook = HookSettings(moments: [.finished], target: .webhook("\(server.url)/hook"), retries: 2)
+                let note = try await tell(hook, .finished).first ?? ""
+                #expect(note.contains("could not be notified of finished") && note.contains("answers 500"), "\(note)")
+                #expect(server.asked.count == 3)
+            }
+        }
+    }
+}

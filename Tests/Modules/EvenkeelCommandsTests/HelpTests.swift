@@ -1,0 +1,114 @@
+import ArgumentParser
+import Foundation
+import TestSupport
+import Testing
+
+@testable import EvenkeelCommands
+
+/// What `--help` says of each command, found by walking the tree: a new command is held to it at once.
+struct HelpTests {
+    struct Entry: Sendable, CustomTestStringConvertible {
+        var path: [String]
+        var command: any ParsableCommand.Type
+
+        var testDescription: String { path.joined(separator: " ") }
+        var golden: String { "help-" + path.joined(separator: "-") + ".txt" }
+        var text: String { HelpText.shortened(Evenkeel.helpMessage(for: command, columns: 100)) }
+    }
+
+    static let entries = entries(of: Evenkeel.self, at: ["evenkeel"])
+
+    private static func entries(of command: any ParsableCommand.Type, at path: [String]) -> [Entry] {
+        [Entry(path: path, command: command)]
+            + command.configuration.subcommands.flatMap { child in
+                entries(of: child, at: path + [child.configuration.commandName ?? "?"])
+            }
+    }
+
+    @Test(arguments: entries)
+    func `a command's help is as recorded`(entry: Entry) throws {
+        try Golden.expect(entry.text + "\n", is: entry.golden)
+    }
+
+    @Test(arguments: entries)
+    func `a command says what it does and shows an example of itself`(entry: Entry) {
+        #expect(entry.command.configuration.abstract.split(separator: " ").count >= 3)
+        let examples = entry.text.split(separator: "\n").map { $0.drop { $0 == " " } }
+            .filter { $0.hasPrefix("evenkeel ") }
+        let own = entry.path.joined(separator: " ")
+        #expect(examples.contains { $0.hasPrefix(own + " ") || $0 == own }, "\(entry.text)")
+    }
+
+    @Test(arguments: entries)
+    func `an example can be copied from a terminal of 80 columns`(entry: Entry) {
+        let examples = entry.command.configuration.discussion.split(separator: "\n").filter { $0.hasPrefix("  ") }
+        #expect(examples.filter { $0.count > 80 }.isEmpty)
+    }
+
+    @Test(arguments: entries)
+    func `every argument and option of a command is explained`(entry: Entry) {
+        let lines = entry.text.split(separator: "\n")
+        let bare = lines.enumerated().filter { index, line in
+            guard line.hasPrefix("  -") || line.hasPrefix("  <") else { return false }
+            let isExplainedHere = line.dropFirst(2).contains("  ")
+            let isExplainedBelow = index + 1 < lines.count && lines[index + 1].hasPrefix("            ")
+            return !isExplainedHere && !isExplainedBelow
+        }
+        #expect(bare.isEmpty, "\(bare.map(\.element))")
+    }
+
+    @Test(arguments: entries)
+    func `help has the names of the manual`(entry: Entry) {
+        for wrong in PlainWords.wrongNames(in: entry.text.split(whereSeparator: \.isWhitespace).map(String.init)) {
+            Issue.record("\u{201C}\(wrong.found)\u{201D}: say \(wrong.right)")
+        }
+    }
+
+    @Test(arguments: entries)
+    func `help has none of the retired words`(entry: Entry) throws {
+        let retired = try Regex(
+            #"\b(nobody|anybody|nights?|patience|looks?|looked|mend|at work|way back|on the way|taken in|practice)\b"#
+        )
+        let text = entry.text.lowercased().split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        #expect(text.matches(of: retired).map { String(text[$0.range]) } == [])
+    }
+
+    /// Each line of `Tests/Fixtures/Released/…/commands.txt` has a command, its arguments, and its options; `=` takes a value.
+    @Test(arguments: ["56e6140", "aedf5816"])
+    func `every command and option of a released program is still there`(release: String) throws {
+        let file = Project.file("Tests/Fixtures/Released/\(release)/commands.txt")
+        let lines = try String(contentsOf: file, encoding: .utf8).split(separator: "\n")
+        #expect(lines.count > 25)
+        for line in lines {
+            let parts = line.split(separator: ":", maxSplits: 1).map(String.init)
+            let command = FormerNames.renewed(parts[0].split(separator: " ").map(String.init))
+            let path = ["evenkeel"] + command
+            let entry = try #require(Self.entries.first { $0.path == path }, "\(parts[0]) is gone")
+            // Hidden ones are accepted too.
+            let text = Evenkeel.helpMessage(for: entry.command, includeHidden: true, columns: 200)
+            for option in parts.dropFirst().joined().split(separator: " ") where option.hasPrefix("-") {
+                let name = FormerNames.renewed(command + [String(option).replacing("=", with: "")])[command.count]
+                let pattern = try Regex("(^|[ ,/])\(NSRegularExpression.escapedPattern(for: name))([ ,/]|$)")
+                    .anchorsMatchLineEndings()
+                let isThere = text.contains(pattern)
+                #expect(isThere, "\(parts[0]) \(option)")
+            }
+        }
+    }
+
+    @Test func `no help is recorded for a command that is gone`() throws {
+        #expect(try Golden.names(startingWith: "help-") == Set(Self.entries.map(\.golden)))
+    }
+
+    @Test func `the program itself prints its help and its version on standard output`() async throws {
+        try await Scratch.with { scratch in
+            let tool = Tool(folder: scratch.folder)
+            for arguments in [["--help"], ["plan", "--help"], ["--version"]] {
+                let result = try await tool.run(arguments)
+                #expect(result.status == .exited(0))
+                #expect(result.errors.isEmpty)
+                #expect(!result.output.isEmpty)
+            }
+        }
+    }
+}

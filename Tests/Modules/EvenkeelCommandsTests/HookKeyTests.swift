@@ -1,0 +1,18 @@
+import Config
+import Support
+import Testing
+
+@testable import EvenkeelCommands
+
+struct HookKeyTests {
+    @Test func `a hook keeps the key that stored notices have`() throws {
+        let text = """
+            hooks:
+              - {on: [halted], webhook: "https://chat.example/a"}
+              - {on: [halted], command: echo "it's done"}
+            """
+        let settings = try SiteSettings.load(file: "evenkeel.yaml", text: text)
+        let hooks = MaintenanceHooks(settings, cluster: "shop", time: SystemTime()) { _ in }
+        #expect(hooks.keys(for: "halted") == ["42349e1bad6b-0", "3861449fab71-0"])
+    }
+}

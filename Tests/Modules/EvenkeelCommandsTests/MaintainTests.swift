@@ -1,0 +1,159 @@
+import ClusterModel
+import Foundation
+import Simulation
+import Subprocess
+import Testing
+
+extension Site {
+    /// Gives the settings one entry whose window is always open, and a hook that writes to the file `hooks`.
+    fileprivate func maintainAlways(_ keys: String = "selector: role!=bystander") throws {
+        try configure(
+            """
+            hooks: [{on: [blocked, windowEnded], retries: 0, command: 'test ! -e down && cat >>hooks'}]
+            maintenance: [{playbook: count.yaml, windows: ["daily 00:00-24:00"], \(keys)}]
+            """
+        )
+    }
+
+    fileprivate var hooks: String { scratch.lines("hooks").joined(separator: "\n") }
+
+    fileprivate func lastOutcome() async throws -> String? {
+        try await status().at("maintenance.entries").array?.first?.at("outcome").string
+    }
+
+    /// Runs `maintain --once` as a new pod does, with an empty state folder.
+    @discardableResult
+    fileprivate func runInNewPod(_ line: String = "maintain --once", state: String) async throws -> Tool.Result {
+        var tool = tool
+        tool.variables = ["KUBERNETES_SERVICE_HOST": "127.0.0.1"]
+        return try await tool.run("\(line) --state-dir \(state)".words)
+    }
+}
+
+extension Processes {
+    @Suite struct MaintainTests {
+        /// A daily window that opens in some hours.
+        private static var laterWindow: String {
+            let hour = (Site.now.milliseconds / 3_600_000 + 6) % 24
+            return String(format: "daily %02d:00-%02d:59", hour, hour)
+        }
+
+        @Test func `a window ends with one outcome, which the hooks and status both tell`() async throws {
+            try await Site.with { site in
+                try site.maintainAlways()
+                for _ in 1...2 { try await site.finish("maintain --once") }
+                #expect(
+                    site.hooks.ranges(of: "windowEnded").count == 1 && site.hooks.contains("4 nodes done"),
+                    "\(site.hooks)"
+                )
+                #expect(try await site.lastOutcome() == "done")
+                #expect(try await site.status().at("terms.maintenance") == "count")
+            }
+        }
+
+        @Test func `a selector that matches nothing is a failed window, and its notice waits for a hook that is down`()
+            async throws
+        {
+            try await Site.with { site in
+                try site.maintainAlways("selector: pool=none")
+                try site.scratch.write("", to: "down")
+                try await site.run("maintain --once")
+                try await site.run("status").prints(
+                    "No run is recorded",
+                    "last window failed",
+                    "could not be delivered"
+                )
+                try site.scratch.remove("down")
+                try await site.run("maintain --once")
+                #expect(site.hooks.contains("no node is chosen by the selector pool=none"), "\(site.hooks)")
+                #expect(try await site.status().at("maintenance.undeliveredNotices") == 0)
+            }
+        }
+
+        @Test func `needed gets its secret in the plan too, and a missing one is told`() async throws {
+            try await Site.with { site in
+                try site.requireToken("sesame")
+                try site.scratch.replace("steps:", with: "needed: test ${#TOKEN} = 6\nsteps:", in: "count.yaml")
+                try site.maintainAlways()
+                try await site.run("maintain --once --state-dir first", exits: 1)
+                #expect(site.hooks.contains("secret TOKEN is missing"), "\(site.hooks)")
+                try site.configure("secrets: secrets")
+                try await site.finish("maintain --once --state-dir second")
+                #expect(try !site.scratch.text("second/maintenance/count.json").contains("sesame"))
+            }
+        }
+
+        @Test func `a node that cannot be prepared makes the window partly done, and no run waits for a person`()
+            async throws
+        {
+            try await Site.with { site in
+                try site.scratch.replace(
+                    "steps:",
+                    with: "needed: test $NODE != worker-2 || exit 2\nsteps:",
+                    in: "count.yaml"
+                )
+                try site.maintainAlways()
+                try await site.run("maintain --once")
+                await site.expectServiced(["worker-1", "worker-3", "worker-4"])
+                #expect(try await site.status().at("state") == "finished")
+                #expect(try await site.lastOutcome() == "partlyDone" && site.hooks.contains("worker-2 was not done"))
+            }
+        }
+
+        @Test func `a bare resume keeps the window that the run was started with`() async throws {
+            try await Site.planned { site in
+                try await site.kill(
+                    "run plan.json --window '\(Self.laterWindow)'",
+                    at: "waits for the maintenance window"
+                )
+                try site.scratch.remove("state/evenkeel/practice/origin.json")
+                try await site.kill("resume", at: "waits for the maintenance window")
+                #expect(site.serviced.isEmpty)
+                try await site.finish("resume --window 'daily 00:00-24:00'")
+            }
+        }
+
+        @Test func `a run that waits for its window has no process, and a pause holds until a person resumes`()
+            async throws
+        {
+            try await Site.planned { site in
+                try site.maintainAlways("selector: role!=bystander, paused: true")
+                try await site.run("maintain --once")
+                try await site.run("run plan.json --maintenance count --window '\(Self.laterWindow)'")
+                #expect(try await site.status().at("stoppedBy") == "window")
+                try await site.run("pause").prints("is paused")
+                try site.scratch.replace(", paused: true", with: "", in: "evenkeel.yaml")
+                try await site.run("maintain --once")
+                #expect(site.serviced.isEmpty && site.hooks.contains("it was paused by ops@"), "\(site.hooks)")
+                try await site.finish("resume --window 'daily 00:00-24:00'")
+            }
+        }
+
+        @Test func `a new pod knows the window of the old one, also if the nodes still say that they are needed`()
+            async throws
+        {
+            try await Site.with { site in
+                try site.scratch.replace("steps:", with: "needed: \"true\"\nsteps:", in: "count.yaml")
+                try site.maintainAlways()
+                try await site.runInNewPod(state: "first").says("4 nodes done")
+                try await site.runInNewPod(state: "second").ends(.exited(0))
+                #expect(!site.scratch.has("second/journal.sqlite"))
+            }
+        }
+
+        @Test func `a new pod leaves a failed run to a person, who can give it up from the cluster's copy`()
+            async throws
+        {
+            try await Site.with(script: #"echo >>"$SERVICED.tries"; exit 1"#) { site in
+                try site.scratch.replace("steps:", with: "needed: \"true\"\nsteps:", in: "count.yaml")
+                try site.maintainAlways()
+                try await site.runInNewPod(state: "first")
+                await site.send("DELETE", "/api/v1/namespaces/kube-system/configmaps/evenkeel-maintenance")
+                try await site.runInNewPod(state: "second").says("waits for a person")
+                #expect(try site.scratch.text("serviced.tries") == "\n")
+                try await site.runInNewPod("abort --from-cluster", state: "second").ends(.exited(4))
+                #expect(try await site.status("--state-dir second").at("state") == "aborted")
+            }
+        }
+    }
+}

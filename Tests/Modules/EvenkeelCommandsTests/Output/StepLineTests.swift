@@ -1,0 +1,28 @@
+import Rollout
+import Testing
+
+@testable import EvenkeelCommands
+
+struct StepLineTests {
+    @Test(arguments: [
+        (
+            Event.stepFinished(node: "a", step: 0, report: StepReport(name: "reboot", outcome: .alreadyDone)),
+            "a: reboot: nothing to do"
+        ),
+        (.stepNotice(node: "a", step: "patch", text: "x waits"), "a: patch: notice: x waits"),
+        (
+            .stepRetried(node: "a", step: "join", failedAttempt: 2, attempts: 7, reason: "exit status 1"),
+            "a: join: attempt 2 of 7 failed, and is retried: exit status 1"
+        ),
+    ])
+    func `the log says what a step did`(event: Event, line: String) {
+        #expect(RunLines(scope: .nodes).shortTexts(for: event) == [line])
+    }
+
+    @Test func `the end of a rollback is named so`() {
+        let lines = RunLines(kind: "rollback")
+        #expect(
+            [Event.finished, .halted(reason: "x")].flatMap(lines.texts) == ["rollback finished", "rollback halted: x"]
+        )
+    }
+}

@@ -1,0 +1,163 @@
+import Availability
+import Config
+import Execution
+import Foundation
+import NIOHTTP1
+import NIOPosix
+import NodeAccess
+import SSH
+import Subprocess
+import Support
+import TestSupport
+import Testing
+
+@testable import Monitoring
+
+extension Processes {
+    /// Probes and gates against servers that really listen, straight and through a real sshd.
+    struct ProbeTests {
+        private typealias Target = ProbeSettings.Target
+
+        private static func page(_ web: WebServer, body: String? = nil) -> Target {
+            .http(url: "\(web.url)/healthz", statuses: 200...399, body: body)
+        }
+
+        private static func port(_ number: Int) -> Target { .tcp(host: "127.0.0.1", port: number) }
+
+        /// What one look finds, without the time that it took.
+        private struct Looker {
+            enum Outcome { case good, failed, missed }
+
+            var prober = SystemProber()
+
+            func callAsFunction(
+                _ target: Target,
+                via: String? = nil,
+                within timeout: Duration = .seconds(20)
+            ) async throws -> Outcome {
+                let probe = ProbeSettings(workload: "shop/web", name: "up", target: target, timeout: timeout, via: via)
+                let found = try await prober.look(probe)
+                return if case .good = found { .good } else if found == .failed { .failed } else { .missed }
+            }
+        }
+
+        @Test func `a web server is judged by its status and its body, and a redirect is not followed`() async throws {
+            let look = Looker()
+            let (page, port) = try await WebServer.serve { web async throws -> (Target, Target) in
+                #expect(try await look(Self.port(web.port)) == .good)
+                #expect(try await look(Self.page(web)) == .good)
+                #expect(try await look(Self.page(web, body: "well")) == .good)
+                #expect(try await look(Self.page(web, body: "ill")) == .failed)
+                web.answer(status: 302, ["Location": "/other"])
+                #expect(try await look(Self.page(web)) == .good)
+                web.answer(status: 503)
+                #expect(try await look(Self.page(web)) == .failed)
+                web.fallSilent()
+                #expect(try await look(Self.page(web), within: .milliseconds(100)) == .failed)
+                return (Self.page(web), Self.port(web.port))
+            }
+            // One that refuses the connection is down at once, however much time it has.
+            #expect(try await look(page, within: .seconds(3600)) == .failed)
+            #expect(try await look(port) == .failed)
+            try await look.prober.shutdown()
+        }
+
+        @Test func `a command is good or failed, and what cannot be run is missed`() async throws {
+            let look = Looker()
+            #expect(try await look(.command("exit 0")) == .good)
+            #expect(try await look(.command("exit 3")) == .failed)
+            #expect(try await look(.command("exec sleep 600"), within: .milliseconds(100)) == .failed)
+            #expect(try await look(.command("exit 0"), via: "nobody") == .missed)
+            try await look.prober.shutdown()
+        }
+
+        /// Runs `body` with a way to the nodes n-1 and n-2, and the port of the first. Nobody listens where n-2 should be.
+        private func withNodes(_ body: (SSHNodeShell, [String: NodeTarget], Int) async throws -> Void) async throws {
+            try await Scratch.with { scratch in
+                try await SSHServer.with(scratch, addresses: ["127.0.78.1"]) { sshd in
+                    let options = SSHNodeShell.Options(
+                        credentials: [.privateKeyFile(path: scratch.path("client_key"), passphrase: nil)],
+                        hostKeys: .strict(KnownHosts(text: try scratch.text("known_hosts"), source: "known_hosts")),
+                        retry: SSHRetryPolicy(attempts: 1)
+                    )
+                    let shell = SSHNodeShell(options, time: SystemTime(), on: MultiThreadedEventLoopGroup.singleton)
+                    let nodes = ["n-1", "n-2"].map { name in
+                        let ssh = NodeSSH(host: "127.0.78.\(name.suffix(1))", port: sshd.port, user: NSUserName())
+                        return (name, NodeTarget(node: name, ssh: ssh))
+                    }
+                    try await body(shell, Dictionary(uniqueKeysWithValues: nodes), sshd.port)
+                }
+            }
+        }
+
+        @Test func `through a node the same is seen, and a node that is away is missed, not down`() async throws {
+            try await withNodes { shell, nodes, _ in
+                let look = Looker(prober: SystemProber(passage: ProbePassage(shell, nodes: nodes)))
+                try await WebServer.serve { web async throws in
+                    for target in [Self.page(web, body: "well"), Self.port(web.port), .command("exit 0")] {
+                        #expect(try await look(target, via: "n-1") == .good, "\(target)")
+                    }
+                    let host = web.asked.last?.headers["host"]
+                    #expect(host == ["127.0.0.1:\(web.port)"], "the server is called by its own name")
+                    web.answer(status: 500)
+                    for target in [Self.page(web), Self.port(1), .command("exit 4")] {
+                        #expect(try await look(target, via: "n-1") == .failed, "\(target)")
+                        #expect(try await look(target, via: "n-2") == .missed, "\(target)")
+                    }
+                }
+                try await look.prober.shutdown()
+            }
+        }
+
+        @Test func `a gate looks from a node, and the command sees which one comes back`() async throws {
+            try await withNodes { shell, nodes, port in
+                let gates = SystemGates(nodes: NodeGates(shell, nodes: nodes))
+                let (host, own) = ("127.0.78.1", GateSettings.ownNode)
+                let looks: [(kind: GateSettings.Kind, via: String, obstacle: String?)] = [
+                    (.command(#"test -n "$SSH_CONNECTION" && test "$NODE" = n-1"#), own, nil),
+                    (
+                        .command("echo no driver; exit 3"), "n-1",
+                        "the command ended with exit status 3 on n-1: no driver"
+                    ),
+                    (.tcp(host: host, port: port), "n-1", nil),
+                    (.tcp(host: host, port: 1), "n-1", "127.0.78.1:1 accepts no connection from n-1"),
+                    (.command("true"), "n-9", "the cluster has no node n-9 to look from"),
+                ]
+                for (kind, via, obstacle) in looks {
+                    let gate = GateSettings(name: "driver", places: [.nodes], kind: kind, via: via)
+                    let found = try await gates.obstacle(at: gate, variables: ["NODE": "n-1"], in: nil)
+                    #expect(found == obstacle, "\(kind)")
+                }
+                try await gates.shutdown()
+            }
+        }
+
+        @Test func `a watch with probes tells a server's outage from its own sleep`() async throws {
+            try await Site.with { site in
+                try await WebServer.serve { web in
+                    let probes = """
+                        probes:
+                          - {workload: shop/web, name: page, http: "\(web.url)/", every: 250ms, timeout: 20s}
+                          - {workload: shop/cart, name: closed, command: "echo look >> looks; false", every: 250ms, timeout: 20s}
+                        """
+                    try site.configure(probes)
+                    let watch = "watch --config evenkeel.yaml --state-dir state".words
+                    let result = try await site.tool.run(watch, with: .terminate) { line in
+                        guard line.contains("watching") else { return false }
+                        while site.scratch.lines("looks").count < 8 { try await Task.sleep(for: .milliseconds(20)) }
+                        return true
+                    }
+                    result.ends(.exited(0))
+                }
+                let probes = try await site.run("report --state-dir state --last 1h --output json").json.at("probes")
+                try #require(probes.at("name").strings == ["closed", "page"])
+                let (closed, page) = (probes.items[0], probes.items[1])
+                #expect(closed.at("looks.good").figure == 0 && closed.at("looks.failed").figure > 0)
+                #expect(closed.at("figures.secondsDown").figure == closed.at("figures.secondsObserved").figure)
+                #expect(page.at("looks.good").figure > 0 && page.at("figures.secondsDown").figure == 0)
+                #expect(page.at("looks.latency.secondsP99").figure > 0)
+                try await site.run("report --state-dir state --last 1h").prints("BY READY PODS")
+            }
+        }
+    }
+}

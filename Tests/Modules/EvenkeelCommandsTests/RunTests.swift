@@ -1,0 +1,170 @@
+import Foundation
+import Simulation
+import TestSupport
+import Testing
+
+extension Processes {
+    /// `evenkeel run` as a process against the practice API and a real sshd.
+    struct RunTests {
+        @Test func `every node is serviced once and given back, as events, history and reports tell`() async throws {
+            try await Site.planned(isBystanderCordoned: true) { site in
+                let result = try await site.finish("run plan.json --output json")
+                #expect(await site.cordoned() == [Site.bystander], "what somebody else has cordoned stays so")
+                #expect(result.errorLines.last?.hasSuffix("finished") == true, result.transcript)
+                // The report is the only thing on standard output.
+                let totals = try result.json.at("totals")
+                #expect(totals.at("nodes") == 4 && totals.at("returned") == 4 && totals.at("secondsBelowBudget") == 0)
+                for reason in ["MaintenanceStarted", "MaintenanceDrained", "MaintenanceFinished"] {
+                    let nodes = await site.events(reason).compactMap { $0.at("involvedObject.name").string }
+                    #expect(nodes.sorted() == Site.workers, "\(reason)")
+                }
+                try await site.finish("run plan.json").says("has carried this plan out")
+                try await expectHistory(site)
+                try await expectReports(site)
+            }
+        }
+
+        private func expectHistory(_ site: Site) async throws {
+            try await site.run("history").prints("finished", "4 of 4")
+            try await site.run("history show worker-1").omits("worker-2:")
+                .prints("started by ops@", "worker-1: cordoned", "worker-1: uncordoned", "now: done", "plan ")
+            let run = try #require(try await site.status().at("run").string)
+            try await site.run("history show \(run) --output json").prints("worker-2: cordoned")
+            try await site.run("history show nobody", exits: 1).complains()
+        }
+
+        private func expectReports(_ site: Site) async throws {
+            try site.configure("objectives: [{workload: shop/*, availability: 99.9%}]")
+            let report = "report --state-dir \(Site.record) --output"
+            let period = try await site.run("\(report) json --last 1h").json
+            #expect(period.at("changes.services") == 4 && period.at("totals.secondsObserved").figure > 0)
+            #expect(period.at("nodes.node").strings == Site.workers)
+            #expect(period.at("objectives.workload").strings == ["shop/*"])
+            #expect(try await site.run("\(report) csv --last 1h").output.hasPrefix("cluster,from,to,scope,"))
+            #expect(try await site.run("\(report) openmetrics --last 1h").output.hasSuffix("\n# EOF\n"))
+            let page = try await site.run("\(report) html --language ko")
+            #expect(page.output.hasPrefix("<!doctype html>\n<html lang=\"ko\">"))
+        }
+
+        @Test func `a plan reckons with what earlier runs took, also where their history is carried`() async throws {
+            try await Site.with { site in
+                func reckoning(_ options: String = "") async throws -> String {
+                    let plan = try await site.run("plan maintenance \(Site.selection) --verbose \(options)")
+                    return plan.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+                }
+                let defaults = "2 min to 10 min for the playbook on a node"
+                for clue in [defaults, "earlier runs measured 4 nodes, and 5 are needed"] {
+                    let text = try await reckoning()
+                    #expect(text.contains(defaults) && text.contains(clue), "\(text)")
+                    try await site.plan()
+                    #expect(try await site.finish("run plan.json --quiet").prints("worker-1").errors == "")
+                    try site.scratch.remove("serviced")
+                }
+                let carry = #""$0" history export --state-dir \#(Site.record) | "$0" history import - --state-dir here"#
+                #expect(try await site.shell(carry).output.hasPrefix("here has, each once: 2 runs, "))
+                let measured = try await reckoning()
+                try site.scratch.remove("state")
+                for text in [measured, try await reckoning("--state-dir here")] {
+                    #expect(!text.contains(defaults) && text.contains("measured on 8 nodes in earlier runs"), "\(text)")
+                }
+                try await site.run("plan maintenance --playbook count.yaml --state-dir misspelt")
+                    .says("ignores earlier runs: no runs are recorded in misspelt/")
+            }
+        }
+
+        @Test func `neither a run that died at its end nor a cluster of the same name is in the way`() async throws {
+            try await Site.planned { site in
+                // The line is written before the lease is given back; which of the two the kill meets does not matter.
+                _ = try await site.tool.run(["run", "plan.json"]) { $0.hasSuffix("finished") }
+                try await site.finish("run plan.json")
+                // As if another cluster had been recorded there.
+                try site.scratch.write("0f0f0f0f-0000\n", to: "\(Site.record)/cluster")
+                try await site.plan()
+                try await site.run("run plan.json")
+                let folders = try site.scratch.names(in: "state/evenkeel")
+                #expect(folders.count == 2 && folders.allSatisfy { $0.hasPrefix("practice") }, "\(folders)")
+                try await site.run("run plan.json --state-dir \(Site.record)", exits: 1)
+                    .says("holds the runs of another cluster")
+            }
+        }
+
+        @Test func `without a run, a login or the plan's own cluster, a command says so and stops`() async throws {
+            try await Site.planned { site in
+                for command in ["resume", "abort", "pause", "status", "history"] {
+                    try await site.run(command, exits: 1).complains("no run")
+                }
+                func refusal(with file: String, as text: String?) async throws -> Tool.Result {
+                    try site.scratch.move(file, to: "kept")
+                    if let text { try site.scratch.write(text, to: file, mode: 0o600) }
+                    let result = try await site.run("run plan.json --quiet", exits: 1)
+                    try await site.shell("mv kept \(file)")
+                    return result.complains("worker-")
+                }
+                try await refusal(with: "known_hosts", as: "")
+                    .says("unknown host key", "SHA256:", "compare it", "known_hosts")
+                try await refusal(with: "client_key", as: site.scratch.text("stranger_key"))
+                    .says("login refused", "authorized_keys")
+                try await refusal(with: "client_key", as: nil).says("client_key", "cannot read the private key")
+                // Nodes of the same names, with other UIDs.
+                let other = try site.scratch.text("plan.json").replacing(/"(worker-\d)" : "[^"]+"/) {
+                    #""\#($0.1)" : "other""#
+                }
+                try site.scratch.write(other, to: "plan.json")
+                for command in ["run", "rehearse --quick --runs 1"] {
+                    try await site.run("\(command) plan.json", exits: 1).says("made for another cluster")
+                }
+                await site.expectServiced([])
+            }
+        }
+
+        /// The run halts in one line that names the step, the node that stays cordoned, and the way on.
+        private func expectHalt(_ site: Site, because reason: String) async throws {
+            let result = try await site.run("run plan.json --quiet", exits: 4)
+            result.complains("worker-", "step \u{201C}count\u{201D}", reason, "evenkeel resume")
+            let cordoned = await site.cordoned()
+            #expect(!cordoned.isEmpty && site.serviced.isEmpty)
+            for node in cordoned { result.says(node) }
+        }
+
+        @Test func `a failed step is one clear line, and the same plan tries it again`() async throws {
+            let script = #"test -e "$(dirname "$SERVICED")/repaired" || { echo the disk is full >&2; exit 3; }"#
+            try await Site.planned(script: "\(script)\n\(Site.counting)") { site in
+                try await expectHalt(site, because: "exit status 3")
+                try site.scratch.write("", to: "repaired")
+                try await site.run("run plan.json")
+                await site.expectServiced()
+            }
+        }
+
+        @Test(.thorough) func `a step that outlives its timeout is one clear line`() async throws {
+            try await Site.with(script: "tail -f /dev/null", timeout: "1s") { site in
+                try await site.plan()
+                try await expectHalt(site, because: "ran out of time after 1s")
+            }
+        }
+
+        @Test func `a run goes on in the background, and status names what is drained by hand later`() async throws {
+            try await Site.planned { site in
+                try await site.run("run plan.json --detach").says("continues in the background")
+                #expect(try await site.finish("status --wait").output.hasPrefix("DONE"))
+                let (drained, wayBack) = ("worker-2 was drained by ops@", "evenkeel uncordon worker-2")
+                try await site.run("drain worker-2")
+                try await site.run("status", exits: nil).prints(drained, wayBack)
+                try await site.run("uncordon worker-2")
+                try await site.run("status", exits: nil).omits(drained, wayBack)
+            }
+        }
+
+        @Test func `evenkeel maintain serves each node once in a window, unless it is paused`() async throws {
+            try await Site.with { site in
+                try site.configure("maintenance: [{playbook: count.yaml, selector: role!=bystander, windows: []}]")
+                try await site.run("maintain --once", exits: 64).says("name a window")
+                try site.scratch.replace("[]", with: #"["daily 00:00-24:00"], paused: true"#, in: "evenkeel.yaml")
+                try await site.run("maintain --once")
+                #expect(site.serviced.isEmpty)
+                try site.scratch.replace(", paused: true", with: "", in: "evenkeel.yaml")
+                for _ in 1...2 { try await site.finish("maintain --once") }
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+import Simulation
+import Testing
+
+extension Processes {
+    /// A workload of one pod, whose users notice little or nothing.
+    struct SinglePodTests {
+        /// A `crictl` that knows no image, and writes down what it pulls.
+        private static func machine(_ scratch: Scratch) -> String {
+            """
+            mkdir -p '\(scratch.path("tools"))'
+            mount --bind '\(scratch.path("tools"))' /usr/local/sbin
+            cat > '\(scratch.path("tools/crictl"))' <<'END'
+            #!/bin/sh
+            case $1 in
+            inspecti) exit 1 ;;
+            pull) echo "$2" >> "\(scratch.path("pulled"))" ;;
+            esac
+            END
+            chmod +x '\(scratch.path("tools/crictl"))'
+            """
+        }
+
+        @Test(arguments: [true, false])
+        func `only a single pod's image is pulled ahead, unless the policy says no`(pulls: Bool) async throws {
+            // The step takes long enough for a pull beside it.
+            let (script, cluster) = ("sleep 1; \(Site.counting)", Site.cluster().adding([Site.solo]))
+            try await Site.with(script: script, cluster: cluster, machine: Self.machine) { site in
+                try await site.plan()
+                if !pulls { try site.configure("policy: {pullImages: false}") }
+                let result = try await site.run("run plan.json")
+                #expect(Set(site.scratch.lines("pulled")) == (pulls ? ["registry.example.com/solo:1.4.2"] : []))
+                if pulls { result.says("pulled the image of shop/solo in") }
+            }
+        }
+
+        @Test(arguments: [true, false])
+        func `the new pod is ready before the old one stops, by annotation or policy`(asks: Bool) async throws {
+            var solo = Site.solo
+            if asks { solo.value["metadata", "annotations"] = ["evenkeel.io/move": "start-first"] }
+            // No eviction would ever be allowed.
+            let cluster = Site.cluster().adding([solo, .budget("shop", "solo", maxUnavailable: 0)])
+            try await Site.with(cluster: cluster) { site in
+                if !asks { try site.configure("policy: {startFirst: true}") }
+                try await site.plan()
+                try await site.finish("run plan.json --state-dir state")
+                let workloads = try await site.run("report --state-dir state --output json").json.at("workloads").items
+                #expect(workloads.first { $0.at("workload") == "shop/solo" }?.at("secondsDown").figure == 0)
+                let asked = await site.server.withCluster { $0.auditLog.map(\.path) }
+                #expect(!asked.contains { $0.contains("solo") && $0.contains("eviction") })
+                let deployment = await site.send("GET", "/apis/apps/v1/namespaces/shop/deployments/solo")
+                let template = deployment.at("spec.template.metadata.annotations")
+                #expect(template["evenkeel.io/moved-pod"] != nil, "it has moved")
+            }
+        }
+    }
+}

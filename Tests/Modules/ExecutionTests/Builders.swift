@@ -1,0 +1,70 @@
+import ClusterModel
+import Config
+import Execution
+import Planning
+import Rollout
+
+extension RolloutOutline {
+    /// Every node has the same steps.
+    init(_ waves: [[String]], steps: [String] = ["patch"]) {
+        self.init(
+            waves: zip(1..., waves).map { Wave(number: $0, rounds: 1, nodes: $1, moves: []) },
+            steps: Dictionary(uniqueKeysWithValues: Set(waves.joined()).map { ($0, steps) })
+        )
+    }
+
+    /// The same job for every node; whether it is needed is asked where there is something to prepare and to do.
+    func nodeJobs(_ steps: [PlaybookStep], after preparations: [PlaybookStep]) -> [String: NodeJob] {
+        let needed = preparations.isEmpty || steps.isEmpty ? nil : "ask"
+        return self.steps.keys.reduce(into: [:]) { jobs, name in
+            let node = NodeTarget(node: name, ssh: NodeSSH(host: name, port: 22, user: "root"))
+            jobs[name] = NodeJob(target: node, needed: needed, preparations: preparations, steps: steps, variables: [:])
+        }
+    }
+}
+
+extension Rollout {
+    init(_ outline: RolloutOutline, after events: [Event], at instant: Instant = Voyage.start) {
+        self.init(outline)
+        for event in events { apply(event, at: instant) }
+    }
+}
+
+extension RunRecord {
+    static let first = RunRecord(id: "run-1", startedAt: Voyage.start, startedBy: "ops@a", cluster: "sim", plan: "")
+}
+
+extension Node {
+    static func small(_ name: String) -> Node { Node(name: name, allocatable: Resources(cpu: 4000, pods: 10)) }
+}
+
+extension Pod {
+    /// Of a Deployment of the same name.
+    static func only(of name: String, on node: String) -> Pod {
+        let workload = WorkloadID(kind: "Deployment", namespace: "shop", name: name)
+        let owner = OwnerReference(kind: "ReplicaSet", name: name)
+        return Pod(id: PodID(namespace: "shop", name: name), uid: name, node: node, owner: owner, workload: workload)
+    }
+}
+
+extension Cluster {
+    /// Each pod is all that its workload wants.
+    init(_ nodes: [Node], singles pods: [Pod]) {
+        let workloads = pods.compactMap(\.workload).map { Workload(id: $0, replicas: 1) }
+        self.init(nodes: nodes, pods: pods, workloads: workloads)
+    }
+}
+
+extension Conclusion {
+    /// Nil where the run did not halt.
+    var whyHalted: String? { if case .halted(let reason) = self { reason } else { nil } }
+}
+
+extension Event {
+    static let firstWave = Event.waveAdmitted(wave: 1, healthy: [])
+    static let patched = Event.stepFinished(node: "a", step: 0, report: StepReport(name: "patch", outcome: .done))
+
+    var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
+    var isCordon: Bool { if case .cordoned = self { true } else { false } }
+    var whyHeld: String? { if case .held(let reason) = self { reason } else { nil } }
+}

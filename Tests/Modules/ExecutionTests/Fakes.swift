@@ -1,0 +1,247 @@
+import BackendAPI
+import ClusterModel
+import Config
+import Execution
+import Planning
+import Rollout
+import TestSupport
+
+/// A campaign of one node a wave on fakes, in which no time passes.
+struct Rig {
+    let control: FakeControl
+    let shell: FakeShell
+    let journal: FakeJournal
+    var outline: RolloutOutline
+    var preparations: [PlaybookStep] = []
+    var steps = [PlaybookStep(name: "patch", run: "true")]
+    var judge: any WaveJudge = EveryWaveHolds()
+    var switchOver: SwitchOver?
+    var time = HandTime(at: Voyage.start)
+
+    init(_ nodes: [String] = ["a"], on control: FakeControl = .init(), shell: FakeShell = .init(), past: [Event] = []) {
+        (self.control, self.shell, journal) = (control, shell, FakeJournal(past))
+        outline = RolloutOutline(nodes.map { [$0] })
+    }
+
+    func process(report: @escaping @Sendable (RunNews) -> Void = { _ in }) -> CampaignRun {
+        CampaignRun(
+            RunSetup(run: .first, outline: outline, jobs: outline.nodeJobs(steps, after: preparations)),
+            control: control,
+            shell: shell,
+            journal: journal,
+            time: time,
+            judge: judge,
+            switchOver: switchOver,
+            report: report
+        )
+    }
+}
+
+/// A cluster that does what it is told and shows it at once.
+actor FakeControl: ClusterControl {
+    private var cluster: Cluster
+    private var watchers: [AsyncThrowingStream<ClusterObservation, any Error>.Continuation] = []
+    var leaseHolder: String?
+    private(set) var writes: [String] = []
+    /// Nodes that were closed once they were empty.
+    private(set) var vacated: [String] = []
+    /// Nodes on which no mark can be set.
+    private let unmarkable: Set<String>
+    /// What every eviction is answered with; nil where pods go.
+    private let refusal: EvictionOutcome?
+    /// Told once somebody waits for nodes that were given back and never take pods again; nil where none does so.
+    private let waits: AsyncStream<Void>.Continuation?
+
+    init(
+        _ cluster: Cluster = Cluster(nodes: [.small("a"), .small("b")]),
+        leaseHolder: String? = nil,
+        unmarkable: Set<String> = [],
+        refusal: EvictionOutcome? = nil,
+        waits: AsyncStream<Void>.Continuation? = nil
+    ) {
+        (self.cluster, self.leaseHolder) = (cluster, leaseHolder)
+        (self.unmarkable, self.refusal, self.waits) = (unmarkable, refusal, waits)
+    }
+
+    func snapshot() -> Cluster { cluster }
+
+    nonisolated func observe() -> AsyncThrowingStream<ClusterObservation, any Error> {
+        let (stream, continuation) = AsyncThrowingStream<ClusterObservation, any Error>.makeStream()
+        Task { await self.add(continuation) }
+        return stream
+    }
+
+    private func add(_ watcher: AsyncThrowingStream<ClusterObservation, any Error>.Continuation) {
+        watchers.append(watcher)
+        watcher.yield(.snapshot(cluster))
+    }
+
+    func cordon(node: String, owner: String) -> CordonOutcome {
+        if let seen = cluster.node(node), seen.unschedulable, seen.cordonOwner == owner { return .alreadyOurs }
+        writes.append("cordon \(node)")
+        show(node, cordonedBy: owner)
+        return .cordoned
+    }
+
+    func uncordon(node: String, owner: String) -> UncordonOutcome {
+        writes.append("uncordon \(node)")
+        show(node, cordonedBy: nil)
+        return .uncordoned
+    }
+
+    func vacate(node: String, owner: String) { vacated.append(node) }
+
+    func settle() async throws {
+        guard let waits else { return }
+        waits.yield()
+        try await HandTime().sleep(until: Instant(milliseconds: 0))
+    }
+
+    func returning() -> [String] { waits == nil ? [] : ["a"] }
+
+    func recall(node: String) { writes.append("recall \(node)") }
+
+    func mark(node: String, owner: String) throws {
+        writes.append("mark \(node) for \(owner)")
+        if unmarkable.contains(node) { throw ControlError.refused("patch nodes is forbidden") }
+    }
+
+    func unmark(node: String) { writes.append("unmark \(node)") }
+
+    func evict(pod: PodID, uid: String) -> EvictionOutcome {
+        // As the API server: a request for a pod that has gone meanwhile does nothing to the next one of its name.
+        guard var successor = cluster.pod(pod), successor.uid == uid else { return .gone }
+        if let refusal { return refusal }
+        writes.append("evict \(pod)")
+        successor.uid += "+"
+        successor.leads = false
+        successor.node = cluster.nodes.first { !$0.unschedulable }?.name
+        show([.podGone(pod, uid: uid), .pod(successor)])
+        return .gone
+    }
+
+    func delete(pod: PodID, uid: String) -> EvictionOutcome {
+        writes.append("delete \(pod)")
+        return .gone
+    }
+
+    func acquireLease(holder: String, duration: Duration) -> LeaseOutcome {
+        leaseHolder.map { .heldBy($0, renewed: nil) } ?? .held
+    }
+
+    func loseLease(to holder: String) { leaseHolder = holder }
+
+    func releaseLease(holder: String) { writes.append("release") }
+
+    private func show(_ name: String, cordonedBy owner: String?) {
+        guard var node = cluster.node(name) else { return }
+        (node.unschedulable, node.cordonOwner) = (owner != nil, owner)
+        show([.node(node)])
+    }
+
+    private func show(_ changes: [ClusterChange]) {
+        for change in changes {
+            cluster.apply(change)
+            for watcher in watchers { watcher.yield(.change(change)) }
+        }
+    }
+}
+
+/// Machines whose steps end as the test says.
+actor FakeShell: NodeShell {
+    private let outcome: StepReport.Outcome
+    private(set) var performed: [String] = []
+    /// The machine on which a step never ends by itself.
+    private let stuck: String?
+    private let endsWhenTold: Bool
+    private let hanging = AsyncStream.makeStream(of: Void.self)
+    private let told = AsyncStream.makeStream(of: StepReport.Outcome.self)
+    private let beforeScript: @Sendable (StepPass) async throws -> Void
+
+    init(
+        _ outcome: StepReport.Outcome = .done,
+        hangingOn stuck: String? = nil,
+        endsWhenTold: Bool = false,
+        beforeScript: @escaping @Sendable (StepPass) async throws -> Void = { _ in }
+    ) {
+        (self.outcome, self.stuck, self.endsWhenTold, self.beforeScript) = (outcome, stuck, endsWhenTold, beforeScript)
+    }
+
+    /// Returns once the step hangs.
+    func hangs() async { for await _ in hanging.stream { return } }
+
+    func release() { told.continuation.yield(.done) }
+
+    func reach(_ node: NodeTarget) {}
+
+    func ask(needed script: String, on node: NodeTarget, variables: [String: String]) -> StepReport {
+        StepReport(name: "needed", outcome: outcome)
+    }
+
+    func perform(
+        _ step: PlaybookStep,
+        on node: NodeTarget,
+        variables: [String: String],
+        rebootTimeout: Duration,
+        rebootedFrom: String?,
+        pass: StepPass
+    ) async throws -> StepReport {
+        try await beforeScript(pass)
+        performed.append("\(node.node) \(step.name)")
+        func report(_ outcome: StepReport.Outcome) -> StepReport {
+            StepReport(name: step.name, outcome: outcome, failure: outcome == .failed ? "exit status 3" : nil)
+        }
+        guard node.node == stuck else { return report(outcome) }
+        hanging.continuation.yield()
+        for await outcome in told.stream { return report(outcome) }
+        throw CancellationError()
+    }
+
+    func scriptAtWork(like step: PlaybookStep, on target: NodeTarget, isToEnd: Bool) -> ScriptAtWork? {
+        guard target.node == stuck, endsWhenTold else { return nil }
+        if isToEnd { told.continuation.yield(.failed) }
+        return ScriptAtWork(process: 7)
+    }
+}
+
+/// A journal in memory, with intents and events in one list.
+actor FakeJournal: RunJournal {
+    private var recorded: [RecordedEvent]
+    private var lines: [String] = []
+
+    init(_ past: [Event] = []) {
+        recorded = past.map { RecordedEvent(at: Voyage.start, event: $0) }
+    }
+
+    func begin(_ run: RunRecord) {}
+    func intend(_ effect: Effect, run: String, at instant: Instant) { lines.append("intent \(effect)") }
+    func record(_ event: Event, run: String, at instant: Instant) {
+        recorded.append(RecordedEvent(at: instant, event: event))
+        lines.append("event \(event)")
+    }
+    func observe(_ samples: [HealthSample], run: String) {}
+    func runs() -> [RunRecord] { [] }
+    func events(of run: String) -> [RecordedEvent] { recorded }
+    func samples(of run: String) -> [HealthSample] { [] }
+    var events: [Event] { recorded.map(\.event) }
+
+    /// Whether there is a line for each of these beginnings, and their first ones come in this order.
+    func hasInOrder(_ beginnings: String...) -> Bool {
+        let places = beginnings.compactMap { beginning in lines.firstIndex { $0.hasPrefix(beginning) } }
+        return places.count == beginnings.count && places == places.sorted()
+    }
+}
+
+struct EveryWaveHolds: WaveJudge {
+    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveVerdict {
+        .holds()
+    }
+}
+
+struct NoWaveHolds: WaveJudge {
+    var reason: String
+
+    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveVerdict {
+        .refuted(reason: reason)
+    }
+}

@@ -1,0 +1,97 @@
+import ClusterModel
+import Foundation
+import NIOHTTP1
+import Testing
+
+@testable import Kubernetes
+
+/// Ways to a token beyond the plain one.
+struct CredentialTests {
+    private static let get = "GET /api/v1/nodes/n1"
+    private static let node = StubAnswer.json(object("n1"))
+    private let folder = ScratchFolder()
+
+    @Test func `a token file is read anew for each request, and at once where its token is refused`() async throws {
+        let path = try folder.write("token", "one\n")
+        let change: StubAPI.Change = { ($0.token, $0.tokenFile) = (nil, path) }
+        let call = try await StubAPI.call([Self.get: [.badToken, Self.node]], change: change) { client in
+            try folder.write("token", "two")
+            return try await client.readNode("n1")
+        }
+        #expect(try call.value?.name == "n1" && call.waits.isEmpty)
+        let tokens = call.api.requests.map { $0.headers.first(name: "Authorization") }
+        #expect(tokens == ["Bearer one", "Bearer one", "Bearer two", "Bearer two"])
+    }
+
+    /// The tokens that the server saw when a node was read so often.
+    private func tokens(_ plugin: CredentialPlugin, _ reads: Int, first: [StubAnswer] = []) async throws -> [String] {
+        let change: StubAPI.Change = { ($0.token, $0.plugin) = (nil, plugin) }
+        let call = try await StubAPI.call([Self.get: first + [Self.node]], change: change) { client in
+            for _ in 0..<reads { _ = try await client.readNode("n1") }
+        }
+        #expect(call.failure == "")
+        return call.api.requests(Self.get).flatMap { $0.headers["Authorization"] }
+    }
+
+    @Test func `a plugin is asked once while its token lasts, and again where that is over or refused`() async throws {
+        let log = try folder.write("log", "")
+        func plugin(until year: Int?) throws -> CredentialPlugin {
+            try folder.write("log", "")
+            let end = year.map { #","expirationTimestamp":"\#($0)-01-01T00:00:00Z""# } ?? ""
+            let answer = #"printf '{"kind":"ExecCredential","status":{"token":"t-%s"\#(end)}}' "$NAME""#
+            return .shell("echo >> \(log); " + answer, ["NAME": "x"])
+        }
+        func runs() throws -> Int { try String(contentsOfFile: log, encoding: .utf8).count }
+        let three = Array(repeating: "Bearer t-x", count: 3)
+        #expect(try await tokens(plugin(until: 2099), 3) == three)
+        #expect(try runs() == 1)
+        _ = try await tokens(plugin(until: 2001), 2)
+        #expect(try runs() > 2)
+        #expect(try await tokens(plugin(until: nil), 2, first: [.badToken]) == three)
+        #expect(try runs() == 2)
+    }
+
+    @Test(arguments: [
+        ("echo one >&2; echo two >&2; exit 3", "code 3: two:"), ("echo nonsense", "ExecCredential"),
+        ("printf '{\"status\":{}}'", "no token"), ("sleep 60", "did not answer within 1 s"),
+        (#"printf '{"status":{"clientCertificateData":"x","clientKeyData":"y"}}'"#, "is no PEM"),
+        ("echo 'Open https://login.example/ in your browser' >&2; sleep 60", "asks for a login: log in first"),
+        ("echo 'Enter the code ABC at https://microsoft.com/devicelogin' >&2; sleep 60", "asks for a login"),
+    ])
+    func `a plugin that gives no token is named with what it did`(script: String, clue: String) async throws {
+        var plugin = CredentialPlugin.shell(script)
+        plugin.limit = .seconds(script == "sleep 60" ? 1 : 30)
+        let line = try await StubAPI.connect { $0.plugin = plugin }.failure
+        #expect(line.hasPrefix("refused") && line.contains("/bin/sh") && line.contains(clue) && !line.contains("\n"))
+    }
+
+    @Test(arguments: [
+        (String?.none, "install it, or add its folder to PATH"),
+        ("Install it with\n  cloud install cloud-auth-plugin\n", "Install it with cloud install cloud-auth-plugin"),
+    ])
+    func `a plugin that is not there is named with the kubeconfig's advice`(hint: String?, fix: String) async throws {
+        var plugin = CredentialPlugin.shell("")
+        (plugin.command, plugin.hint) = ("cloud-auth-plugin", hint)
+        let call = try await StubAPI.connect { $0.plugin = plugin }
+        #expect(call.failure == "refused: config: cloud-auth-plugin is not installed: " + fix)
+    }
+
+    @Test func `a plugin is told of the cluster where it asks for that`() async throws {
+        let script = #"printf '{"status":{"token":"%s"}}' "$(printf %s "$KUBERNETES_EXEC_INFO" | base64 -w0)""#
+        var plugin = CredentialPlugin.shell(script)
+        plugin.clusterInfo = Kubeconfig(context: "c", server: "https://h", skipsVerification: false).clusterInfo
+        let token = try #require(try await tokens(plugin, 1).first?.dropFirst("Bearer ".count))
+        let info = try #require(Data(base64Encoded: String(token)).map { String(decoding: $0, as: UTF8.self) })
+        #expect(info.contains(#""cluster":{"server":"https://h""#), "\(info)")
+    }
+
+    @Test func `in a pod the service account is enough`() throws {
+        try folder.write("ca.crt", "CA")
+        let (pod, place) = (["KUBERNETES_SERVICE_HOST": "fd00::1", "KUBERNETES_SERVICE_PORT": "443"], folder.url.path)
+        let config = try #require(try Kubeconfig.inCluster(environment: pod, folder: place))
+        #expect(config.server == "https://[fd00::1]:443")
+        #expect(config.authority?.pem == "CA" && config.tokenFile == place + "/token")
+        #expect(try Kubeconfig.inCluster(environment: [:], folder: place) == nil)
+        #expect(throws: KubeconfigError.self) { try Kubeconfig.inCluster(environment: pod, folder: place + "/none") }
+    }
+}

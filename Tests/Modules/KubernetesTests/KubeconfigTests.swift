@@ -1,0 +1,179 @@
+import Foundation
+import NIOHTTP1
+import Testing
+
+@testable import Kubernetes
+
+struct KubeconfigTests {
+    private let folder = ScratchFolder()
+
+    private static func config(user: String = "token: t", cluster: String = "server: https://h:6443") -> String {
+        """
+        apiVersion: v1
+        kind: Config
+        current-context: c1
+        contexts:
+        - {name: c1, context: {cluster: k1, user: u1}}
+        - {name: c2, context: {cluster: nosuch, user: u1}}
+        - {name: c3, context: {cluster: k1, user: nosuch}}
+        clusters:
+        - {name: k1, cluster: {\(cluster)}}
+        users:
+        - {name: u1, user: {\(user)}}
+        """
+    }
+
+    private func load(_ text: String) throws -> Kubeconfig { try Kubeconfig.load(path: folder.write("config", text)) }
+
+    /// Why it cannot be loaded, without the name of its file.
+    private func refusal(_ text: String, context: String? = nil) throws -> Substring {
+        let path = try folder.write("config", text)
+        let error = try #require(throws: KubeconfigError.self) { try Kubeconfig.load(path: path, context: context) }
+        #expect(error.description.hasPrefix(path + ": "))
+        return error.description.trimmingPrefix(path + ": ")
+    }
+
+    @Test func `the current context leads to a server and a token`() throws {
+        let config = try load(Self.config())
+        #expect(config.context == "c1" && config.server == "https://h:6443" && config.token == "t")
+        #expect(config.authority == nil && !config.skipsVerification)
+    }
+
+    @Test func `material stands in the file, or in files beside it`() throws {
+        let data = Data("CA".utf8).base64EncodedString()
+        let cluster =
+            "server: https://h, certificate-authority-data: \(data), tls-server-name: api, insecure-skip-tls-verify: true"
+        let user = "client-certificate: me.crt, client-key: me.key, tokenFile: token"
+        for (name, text) in ["me.crt": "CERT", "me.key": "KEY", "token": "t2\n"] { try folder.write(name, text) }
+        let config = try load(Self.config(user: user, cluster: cluster))
+        #expect([config.authority?.pem, config.certificate?.pem, config.key?.pem] == ["CA", "CERT", "KEY"])
+        #expect(config.serverName == "api" && config.skipsVerification)
+        #expect(config.token == nil && config.tokenFile?.hasSuffix("/token") == true)
+    }
+
+    private static let exec = "exec: {command: x, apiVersion: v1}"
+    private static let pair = "client-certificate-data: QQ==, client-key-data: QQ=="
+
+    @Test(arguments: [
+        ("token: t, tokenFile: file, \(exec)", ["file"]), ("token: '', tokenFile: file", ["file"]),
+        ("token: t, \(exec)", ["t"]), ("\(pair), \(exec)", []), (exec, ["plugin"]),
+    ])
+    func `a token file counts more than a token, and both more than a plugin`(user: String, used: [String]) throws {
+        try folder.write("file", "f")
+        let config = try load(Self.config(user: user))
+        let found = [config.tokenFile.map { _ in "file" }, config.token, config.plugin.map { _ in "plugin" }]
+        #expect(found.compactMap(\.self) == used)
+    }
+
+    @Test func `a plugin is told what the cluster's entry has for it`() throws {
+        let entry = """
+            server: https://h, extensions: [{name: other, extension: 1}, {name: client.authentication.k8s.io/exec, \
+            extension: {project: "007", on: true, ports: [1, 2.5]}}]
+            """
+        let user = "exec: {command: x, apiVersion: v1, provideClusterInfo: true}"
+        let info = try #require(try load(Self.config(user: user, cluster: entry)).plugin?.clusterInfo)
+        #expect(info.contains(#""config":{"on":true,"ports":[1,2.5],"project":"007"}"#), "\(info)")
+    }
+
+    @Test(arguments: ["token: t", exec, pair]) func `without TLS nobody learns who asks`(user: String) throws {
+        let config = try load(Self.config(user: user, cluster: "server: http://h:8080"))
+        #expect(config.token == nil && config.plugin == nil && config.certificate == nil && config.key == nil)
+        #expect(config.withholdsCredentials)
+        let secure = try load(Self.config(user: user))
+        #expect(!secure.withholdsCredentials)
+        let other = try #require(secure.routes(to: ["http://h2"]).first as? DirectRoute)
+        #expect(other.config.withholdsCredentials && other.config.token == nil)
+    }
+
+    @Test func `a server that wants to know who asks is told from one that knows nobody`() async throws {
+        let call = try await StubAPI.connect(["GET /version": [.badToken]]) {
+            $0 = try load(Self.config(cluster: "server: '\($0.server)'"))
+        }
+        #expect(call.failure.contains("credentials are not sent without TLS"))
+        #expect(call.api.requests.allSatisfy { !$0.headers.contains(name: "Authorization") })
+    }
+
+    @Test(arguments: [
+        ("users:\n- name: u\n  user:\n\ttoken: s3cr3t", "line 4: "), ("token: \"s3cr3t\nkind: Config", "line "),
+        ("client-key-data: s3cr3t: x", "line 1: "),
+        (config(cluster: "server: 'ftp://kim:s3cr3t@h'"), "server “ftp://h” is no"),
+    ])
+    func `no error repeats what may be a secret`(text: String, start: String) throws {
+        let line = try refusal(text)
+        #expect(line.hasPrefix(start) && !line.contains("s3cr3t") && !line.contains("\n"), "\(line)")
+    }
+
+    @Test(arguments: [
+        ("https://kim:s3cr3t@h:1/x@y", "https://h:1/x@y"), ("https://h/x@y", "https://h/x@y"), ("h6443", "h6443"),
+    ])
+    func `a server is called by its URL without a login`(server: String, name: String) {
+        #expect(DirectRoute(config: Kubeconfig(context: "c", server: server, skipsVerification: false)).name == name)
+    }
+
+    @Test func `of several files the first to name something wins, and a single one must be there`() throws {
+        let text = "current-context: c2\nclusters:\n- {name: nosuch, cluster: {server: 'https://first'}}"
+        let paths = [folder.url.path + "/missing", try folder.write("a", text), try folder.write("b", Self.config())]
+        let config = try Kubeconfig.load(path: paths.joined(separator: ":"))
+        #expect(config.server == "https://first" && config.token == "t")
+        let error = #expect(throws: KubeconfigError.self) { try Kubeconfig.load(path: paths[0]) }
+        let line = "\(paths[0]): there is no such kubeconfig: name one with --kubeconfig or $KUBECONFIG"
+        #expect(error?.description == line)
+    }
+
+    private static let choose = "it has no current-context: choose one with --context"
+    private static let compare = ": compare it with one that kubectl accepts"
+    private static let unsupported = " is not supported: use a client certificate or a token"
+    private static let faults: [(String, String)] = [
+        (config().replacing("context: c1", with: "context: ''"), choose + " (there are: c1, c2, c3)"),
+        ("kind: Config", choose + " (there are: none)"), ("just words", "it is no kubeconfig" + compare),
+        (
+            config(user: "exec: {command: aws, apiVersion: v1, interactiveMode: Always}"),
+            "the plugin aws, which asks for a login each time (interactiveMode: Always)," + unsupported
+        ),
+        (config(user: "token: t, as: admin"), "impersonation (as)" + unsupported),
+        (config(user: "client-certificate-data: QQ=="), "user “u1” has no client-key" + compare),
+        (config(user: "client-certificate-data: '*'"), "client-certificate-data is no base64" + compare),
+        (config(cluster: "server: h6443"), "server “h6443” is no http or https URL" + compare),
+        (config(cluster: "nothing: x"), "server is missing" + compare),
+        (
+            config(cluster: "server: 'https://h', proxy-url: 'https://me:hidden@p'"),
+            "a proxy-url with https is not supported: use one that begins with http:// or socks5://"
+        ),
+        (
+            config(cluster: "server: 'https://h', proxy-url: 'socks5://me:hidden@p'"),
+            "a login at a SOCKS5 proxy is not supported: use a proxy that lets you in without one, or an http:// one"
+        ),
+        (
+            config(cluster: "server: 'https://h', certificate-authority: /no/ca"),
+            "/no/ca, which it names, cannot be read: is it there, and readable?"
+        ),
+    ]
+
+    @Test(arguments: faults) func `what is wrong with a kubeconfig is one line`(text: String, line: String) throws {
+        #expect(try refusal(text) == line)
+    }
+
+    @Test func `a context that leads nowhere is told with the choices`() throws {
+        #expect(try refusal(Self.config(), context: "c9") == "it has no context “c9”: there are: c1, c2, c3")
+        #expect(try refusal(Self.config(), context: "c2") == "it has no cluster “nosuch”: there are: k1")
+        #expect(try refusal(Self.config(), context: "c3") == "it has no user “nosuch”: there are: u1")
+    }
+
+    @Test(arguments: [
+        (config(user: exec), "a program that gives tokens"),
+        (config(user: "client-certificate: a.crt, client-key: a.key"), "the file a.crt"),
+        (config(cluster: "server: https://h, certificate-authority: ca.crt"), "the file ca.crt"),
+        (config(cluster: "server: https://h, proxy-url: http://p:1"), "a proxy"),
+    ])
+    func `of a kubeconfig on another machine only its own text counts`(text: String, what: String) {
+        let error = KubeconfigError.notWhole("admin.conf on cp-1", what: what)
+        #expect(throws: error) { try Kubeconfig.read(text: text, from: "admin.conf on cp-1") }
+    }
+
+    @Test func `a whole kubeconfig on another machine is read as one here`() throws {
+        let config = try Kubeconfig.read(text: Self.config(), from: "admin.conf on cp-1")
+        #expect(config.token == "t" && config.address == APIAddress(host: "h", port: 6443))
+        let error = KubeconfigError.broken("x on cp-1", why: "it is no kubeconfig")
+        #expect(throws: error) { try Kubeconfig.read(text: "[]", from: "x on cp-1") }
+    }
+}

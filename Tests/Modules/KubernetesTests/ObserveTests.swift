@@ -1,0 +1,137 @@
+import BackendAPI
+import ClusterModel
+import Support
+import Testing
+
+@testable import Kubernetes
+
+/// Following a cluster: a list of everything, then watches.
+struct ObserveTests {
+    private static let list = "GET /api/v1/pods"
+    private static let watch = "WATCH /api/v1/pods"
+    private static let replicaSets = "GET /apis/apps/v1/replicasets"
+
+    private static func pod(_ name: String, _ version: Int, _ more: String = #""labels":{}"#) -> String {
+        object(name, kind: "Pod", #""uid":"\#(name)","resourceVersion":"\#(version)""#, more)
+    }
+
+    private static func event(_ type: String, _ object: String) -> String {
+        #"{"type":"\#(type)","object":\#(object)}"#
+    }
+    private static func added(_ pods: String...) -> StubAnswer { .stream(pods.map { event("ADDED", $0) }, ends: false) }
+
+    /// The observations in words, until there are `count`.
+    private func observe(_ count: Int, _ script: Script, pause: Duration = .zero) async throws -> Call<[String]> {
+        try await StubAPI.call(script) { client in
+            var seen: [String] = []
+            for try await observation in client.observe() {
+                seen.append(Self.words(observation))
+                if seen.count == count { break }
+                if pause > .zero { try await client.time.sleep(until: client.time.now + pause) }
+            }
+            return seen
+        }
+    }
+
+    private static func words(_ observation: ClusterObservation) -> String {
+        switch observation {
+        case .snapshot(let cluster): "snapshot " + cluster.pods.map(\.id.name).joined(separator: " ")
+        case .change(.pod(let pod)): "pod \(pod.id.name) of \(pod.workload.map { "\($0)" } ?? "nobody")"
+        case .change(.podGone(let id, let uid)): "gone \(id.name) \(uid)"
+        case .change(let change): "\(change)"
+        case .relisted(let changes): "relisted " + changes.map { words(.change($0)) }.joined(separator: ", ")
+        case .interrupted(let reason, _): reason.contains("503") ? "interrupted" : reason
+        case .answered: "answered"
+        }
+    }
+
+    /// From which versions on pods were watched.
+    private func versions(_ call: Call<[String]>) -> [Substring?] {
+        call.api.requests(Self.watch).map { $0.query.split(separator: "&resourceVersion=").last }
+    }
+
+    @Test func `first a snapshot, then what happens, deletions with their UID, of what could be listed`() async throws {
+        let events = [
+            ("ADDED", Self.pod("p2", 101)), ("BOOKMARK", Self.pod("", 105)), ("DELETED", Self.pod("p1", 106)),
+        ]
+        let script: Script = [
+            Self.list: [.list("Pod", [Self.pod("p1", 90)])], Self.watch: [.stream(events.map(Self.event), ends: false)],
+            "GET /api/v1/persistentvolumes": [.forbidden],
+        ]
+        let call = try await observe(3, script)
+        #expect(try call.value == ["snapshot p1", "pod p2 of nobody", "gone p1 p1"])
+        #expect(versions(call).first == "100")
+        #expect(call.api.requests("WATCH /api/v1/persistentvolumes").isEmpty)
+    }
+
+    @Test func `a stream that just ends is resumed where it was, bookmarks counted`() async throws {
+        let first = [Self.event("ADDED", Self.pod("p1", 101)), Self.event("BOOKMARK", Self.pod("", 180))]
+        let last = [Self.event("MODIFIED", Self.pod("p1", 181))]
+        let call = try await observe(3, [Self.watch: [.stream(first), .stream([]), .stream(last, ends: false)]])
+        #expect(try call.value == ["snapshot ", "pod p1 of nobody", "pod p1 of nobody"])
+        #expect(versions(call) == ["100", "180", "180"])
+    }
+
+    @Test func `where history is gone, its kind alone is listed anew, and what went unseen is told`() async throws {
+        let before = StubAnswer.list("Pod", [Self.pod("p1", 90), Self.pod("p9", 91)])
+        let script: Script = [
+            Self.list: [before, .list("Pod", [Self.pod("p9", 800)], version: "900")],
+            Self.watch: [try .recorded("watch-expired"), Self.added(Self.pod("p10", 901))],
+        ]
+        let call = try await observe(3, script)
+        #expect(try call.value == ["snapshot p1 p9", "relisted gone p1 p1, pod p9 of nobody", "pod p10 of nobody"])
+        #expect(versions(call).last == "900")
+        #expect(call.api.requests(Self.list).count == 2 && call.api.requests(Self.replicaSets).count == 1)
+    }
+
+    @Test func `a picture that is half an hour old is listed anew, whatever the watches say`() async throws {
+        let script: Script = [
+            Self.list: [.list("Pod"), .list("Pod", [Self.pod("new", 150)])], Self.watch: [.stream([])],
+        ]
+        #expect(try await observe(2, script, pause: .seconds(1800)).value == ["snapshot ", "snapshot new"])
+    }
+
+    @Test func `a quota that somebody raises is seen long before everything is listed anew`() async throws {
+        let lists = [4, 4, 9].map {
+            StubAnswer.list("ResourceQuota", [object("team", spec: #""hard":{"pods":"\#($0)"}"#)])
+        }
+        let call = try await observe(2, ["GET /api/v1/resourcequotas": lists, Self.watch: [.stream([])]])
+        let raised = ClusterChange.quotas([PodQuota(namespace: "a", name: "team", limits: ["pods": 9])])
+        #expect(try call.value == ["snapshot ", "\(raised)"])
+    }
+
+    private static let troubles: [(String, [StubAnswer], [String])] = [
+        ("refused with 410", [.json(#"{"kind":"Status","code":410,"reason":"Gone"}"#, status: 410)], ["relisted "]),
+        ("a broken line", [.stream([#"{"type":"ADDED","obj"#])], ["relisted "]),
+        ("one failure is none", [.overloaded, added(pod("p1", 101))], ["pod p1 of nobody"]),
+        ("away in spite of a new list", [.away, .away, .away], ["relisted ", "interrupted", "snapshot "]),
+    ]
+
+    @Test(arguments: troubles)
+    func `a watch in trouble is taken up again`(name: String, answers: [StubAnswer], told: [String]) async throws {
+        #expect(try await observe(told.count + 1, [Self.watch: answers + [.openWatch]]).value == ["snapshot "] + told)
+    }
+
+    @Test func `a server that is away when history is gone is an interruption, told once`() async throws {
+        let lists: [StubAnswer] = [.list("Pod")] + Array(repeating: .away, count: 24) + [.list("Pod")]
+        let call = try await observe(3, [Self.list: lists, Self.watch: [.recorded("watch-expired"), .openWatch]])
+        #expect(try call.value == ["snapshot ", "interrupted", "snapshot "])
+    }
+
+    @Test func `a refusal that lasts ends the stream, as does a server that cannot be listed at first`() async throws {
+        let refused = try await observe(9, [Self.watch: [.badToken], Self.list: [.list("Pod"), .badToken]])
+        #expect(refused.failure.hasPrefix("refused"))
+        #expect(try await observe(1, [Self.list: [.away]]).failure.contains("503 for"))
+    }
+
+    @Test func `a pod is traced by the ReplicaSets that were listed, or by its hash`() async throws {
+        let hashed = Self.pod("p2", 102, #""labels":{"pod-template-hash":"9"},"# + owner("ReplicaSet", "api-9"))
+        let (listed, alone) = (owner("ReplicaSet", "odd"), owner("ReplicaSet", "alone"))
+        let script: Script = [
+            Self.replicaSets: [.list("ReplicaSet", [object("odd", owner("Deployment", "web"))])],
+            Self.watch: [Self.added(Self.pod("p1", 101, listed), hashed, Self.pod("p3", 103, alone))],
+        ]
+        let seen = try await observe(4, script).value.dropFirst()
+        #expect(seen == ["pod p1 of Deployment a/web", "pod p2 of Deployment a/api", "pod p3 of ReplicaSet a/alone"])
+    }
+}

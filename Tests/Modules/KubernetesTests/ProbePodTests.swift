@@ -1,0 +1,95 @@
+import BackendAPI
+import ClusterModel
+import Testing
+
+@testable import Kubernetes
+
+struct ProbePodTests {
+    private static let pods = "/api/v1/namespaces/evenkeel-probe/pods"
+    private static let pod = PodID(namespace: "evenkeel-probe", name: "evenkeel-probe-n1")
+    private static let created = StubAnswer.json("{}", status: 201)
+
+    private func create(_ script: Script) async throws -> (ProbePodCreation, [StubAPI.Asked]) {
+        try await StubAPI.withClient(script) { client, api in
+            (try await client.createProbePod(on: "n1"), api.requests.filter { $0.method != "GET" })
+        }
+    }
+
+    @Test func `the pod is bound to the node, and uses the pause image that the node has`() async throws {
+        let images = #"[{"names":["site/pauser:1"]},{"names":["site/k8s/pause:3.9"]}]"#
+        let node = StubAnswer.json(#"{"status":{"images":\#(images)}}"#)
+        let (outcome, writes) = try await create(["GET /api/v1/nodes/n1": [node], "POST \(Self.pods)": [Self.created]])
+        #expect(outcome == .created(Self.pod))
+        let body = try #require(writes.first?.body)
+        #expect(body.contains(#""image":"site/k8s/pause:3.9""#))
+        #expect(try readPod(body).node == "n1")
+    }
+
+    @Test func `without its own namespace the pod goes to kube-system`() async throws {
+        let (outcome, _) = try await create(["POST /api/v1/namespaces/kube-system/pods": [Self.created]])
+        #expect(outcome == .created(PodID(namespace: "kube-system", name: Self.pod.name)))
+    }
+
+    @Test func `a pod that an earlier process left behind is replaced`() async throws {
+        let (outcome, writes) = try await create(["POST \(Self.pods)": [.failure(409, "exists"), Self.created]])
+        #expect(outcome == .created(Self.pod))
+        #expect(writes.map(\.method) == ["POST", "DELETE", "POST"])
+    }
+
+    @Test(arguments: [
+        (403, #"pods is forbidden: User "e" cannot create resource "pods""#, "no right to create it"),
+        (403, "exceeded quota: none", "exceeded quota"), (400, "admission webhook denied the request", "denied"),
+        (500, "failed calling webhook", "failed calling webhook"),
+    ])
+    func `a refusal of the pod is no failure of the run`(code: Int, message: String, clue: String) async throws {
+        let (outcome, _) = try await create(["POST \(Self.pods)": [.failure(code, message)]])
+        guard case .refused(let reason) = outcome else { throw ControlError.unexpected("\(outcome)") }
+        #expect(reason.contains(clue))
+    }
+
+    private static func waiting(_ reason: String) -> String {
+        #""containerStatuses":[{"state":{"waiting":{"reason":"\#(reason)","message":"m"}}}]"#
+    }
+
+    @Test(arguments: [
+        (#""phase":"Running","podIP":"10.0.0.1""#, ProbePodStatus.started),
+        (#""phase":"Pending","podIP":"10.0.0.1",\#(waiting("ErrImageNeverPull"))"#, .started),
+        (#""podIP":"10.0.0.1",\#(waiting("CreateContainerError"))"#, .waiting(reason: "CreateContainerError: m")),
+        (#""phase":"Failed","reason":"OutOfpods","message":"full""#, .removed(reason: "OutOfpods: full")),
+        (
+            waiting("ContainerCreating"),
+            .waiting(reason: "the probe pod has no network: check the network plugin and the container runtime")
+        ),
+        (
+            #""phase":"Pending""#,
+            .waiting(reason: "the kubelet does not react to the probe pod: check the kubelet and the container runtime")
+        ),
+    ])
+    func `the pod's status tells whether the node starts pods`(status: String, expected: ProbePodStatus) throws {
+        #expect(try scan(#"{"status":{\#(status)}}"#) { try ProbePodState(json: &$0) }.status == expected)
+    }
+
+    @Test func `the kubelet's event explains a pod without network`() async throws {
+        let event = #"{"reason":"FailedCreatePodSandBox","message":"failed to find plugin bridge"}"#
+        let script: Script = [
+            "GET \(Self.pods)/\(Self.pod.name)": [.json(#"{"metadata":{"uid":"u1"},"status":{"phase":"Pending"}}"#)],
+            "GET /api/v1/namespaces/evenkeel-probe/events": [.list("Event", [event])],
+        ]
+        let status = try await StubAPI.withClient(script) { client, _ in
+            try await client.status(ofProbePod: Self.pod, explain: true)
+        }
+        #expect(status == .waiting(reason: "failed to find plugin bridge"))
+    }
+
+    @Test func `lists and watches leave the probe pod out, but no other pod with its label`() throws {
+        let probe = ProbePod.manifest(on: "n1", image: "pause")
+        let other = probe.replacing("evenkeel-probe-n1", with: "other")
+        #expect(try ObjectCollector(reading: [("Pod", probe), ("Pod", other)]).pods.map(\.id.name) == ["other"])
+        #expect(try Tracer(ObjectCollector()).sees("Pod", probe).isEmpty)
+    }
+
+    @Test func `a Pending pod with an address is known to have its network`() throws {
+        #expect(try readPod(#"{"status":{"podIP":"10.0.0.1","phase":"Pending"}}"#).isPendingWithAddress)
+        #expect(try !readPod(#"{"status":{"phase":"Pending"}}"#).isPendingWithAddress)
+    }
+}

@@ -1,0 +1,164 @@
+import BackendAPI
+import ClusterModel
+import Foundation
+import HTTP
+import TestSupport
+import Testing
+
+@testable import Kubernetes
+
+/// Every recorded answer of a real API server, given to the client in the place where such an answer can come: what the
+/// client makes of it is written in `Recordings/outcomes.txt`.
+///
+/// `EVENKEEL_RECORD=1` writes that file anew, for a person to read.
+struct RecordingTests {
+    private static let file = Project.file("Tests/Modules/KubernetesTests/Recordings/outcomes.txt")
+
+    private static let outcomes: [String: String] = {
+        let lines = ((try? String(contentsOf: file, encoding: .utf8)) ?? "").split(separator: "\n")
+        return lines.reduce(into: [:]) { outcomes, line in
+            guard let colon = line.firstRange(of: ": ") else { return }
+            outcomes[String(line[..<colon.lowerBound])] = String(line[colon.upperBound...])
+        }
+    }()
+
+    @Test func `there is an outcome for each recording, and none beside`() {
+        #expect(Exchange.all.count > 220)
+        #expect(Set(Self.outcomes.keys) == Set(Exchange.all.map(\.name)))
+    }
+
+    @Test(arguments: Exchange.all)
+    func `an answer has its typed outcome`(exchange: Exchange) async throws {
+        #expect(try await Self.outcome(of: exchange) == Self.outcomes[exchange.name])
+    }
+
+    @Test(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] != nil))
+    func `the outcomes are written down`() async throws {
+        var text = ""
+        for exchange in Exchange.all { text += "\(exchange.name): \(try await Self.outcome(of: exchange))\n" }
+        try text.write(to: Self.file, atomically: true, encoding: .utf8)
+        Issue.record("recorded: read the difference")
+    }
+
+    // MARK: Where an answer goes
+
+    private static func outcome(of exchange: Exchange) async throws -> String {
+        do { return try await replay(exchange) } catch let error as ControlError { return words(error) }
+    }
+
+    private static func replay(_ exchange: Exchange) async throws -> String {
+        let (method, path) = (exchange.method, exchange.place)
+        func ask(_ more: Script = [:], _ body: (KubernetesClient) async throws -> String) async throws -> String {
+            try await StubAPI.call(more.merging(["\(method) \(path)": [exchange.answer]]) { $1 }, body).value
+        }
+        switch (method, exchange.pod) {
+        case ("POST", let pod?) where path.hasSuffix("/eviction"):
+            return try await ask { words(try await $0.evict(pod: pod, uid: "u")) }
+        case ("DELETE", let pod?): return try await ask { words(try await $0.delete(pod: pod, uid: "u")) }
+        case ("PATCH", _) where path.hasPrefix("/api/v1/nodes/"):
+            let node = StubAnswer.json(object(exchange.last, #""resourceVersion":"7""#, spec: ""))
+            let script = [
+                "GET /api/v1/nodes/\(exchange.last)": [node], "PATCH /api/v1/nodes/\(exchange.last)": [exchange.answer],
+            ]
+            return try await ask(script) { "\(try await $0.cordon(node: exchange.last, owner: "run-1"))" }
+        case ("POST", _) where path.hasSuffix("/leases"): return try await lease(exchange, isNew: true)
+        case ("PUT", _) where path.contains("/leases/"): return try await lease(exchange, isNew: false)
+        case ("GET", _) where exchange.watch == "true": return try await watch(exchange)
+        case ("GET", _) where path.hasPrefix("/api/v1/nodes/"):
+            return try await ask { try await $0.readNode(exchange.last).map(words) ?? "no such node" }
+        case ("GET", _) where kinds[path] != nil: return try await list(exchange)
+        case ("GET", _) where path == "/version":
+            let version = { (stated: StatedVersion) in "version \(stated.release.map { "\($0)" } ?? "unknown")" }
+            return try await ask { version(try await KubernetesClient.serverVersion($0.requester)) }
+        default: return try await ask { try await anything(exchange, $0) }
+        }
+    }
+
+    private static let kinds = Dictionary(grouping: WatchedKind.all(policyVersion: "policy/v1"), by: \.path)
+
+    private static func lease(_ exchange: Exchange, isNew: Bool) async throws -> String {
+        let path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
+        let seen = "{\"metadata\":{\"name\":\"evenkeel\",\"resourceVersion\":\"5\"},\"spec\":{\"holderIdentity\":\"\"}}"
+        var script = [(isNew ? "POST \(path)" : "PUT \(path)/evenkeel"): [exchange.answer]]
+        if !isNew { script["GET \(path)/evenkeel"] = [.json(seen)] }
+        let call = try await StubAPI.call(script) { try await $0.acquireLease(holder: "run-1", duration: .seconds(30)) }
+        return "\(try call.value)"
+    }
+
+    /// Later pages, and the same page asked for again, are empty.
+    private static func list(_ exchange: Exchange) async throws -> String {
+        let (key, kind) = ("GET \(exchange.place)", kinds[exchange.place]?.first?.type.kind ?? "")
+        let call = try await StubAPI.call([key: [exchange.answer, .list(kind)]]) { try await $0.snapshot() }
+        let (cluster, asked) = (try call.value, call.api.requests(key).count)
+        let counts = [
+            ("nodes", cluster.nodes.count), ("pods", cluster.pods.count), ("budgets", cluster.budgets.count),
+            ("workloads", cluster.workloads.count), ("volumes", cluster.volumes.count),
+        ]
+        let found = counts.filter { $0.1 > 0 }.map { "\($0.1) \($0.0)" }
+        return (found.isEmpty ? "nothing" : found.joined(separator: ", ")) + (asked > 1 ? ", asked \(asked) times" : "")
+    }
+
+    private static func watch(_ exchange: Exchange) async throws -> String {
+        var stream = exchange.answer
+        stream.ends = stream.body.contains("\"ERROR\"")
+        let expected = stream.ends ? 2 : stream.body.split(separator: "\n").count { !$0.contains("\"BOOKMARK\"") } + 1
+        return try await StubAPI.withClient(["WATCH \(exchange.place)": [stream, .openWatch]]) { client, _ in
+            var counts: [String: Int] = [:]
+            for try await observation in client.observe().prefix(expected) {
+                counts[words(observation), default: 0] += 1
+            }
+            return counts.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)" }.joined(separator: ", ")
+        }
+    }
+
+    /// What the client never asks for by itself: it can tell whether that went well, and whether to ask again.
+    private static func anything(_ exchange: Exchange, _ client: KubernetesClient) async throws -> String {
+        let method = HTTPRequest.Method(rawValue: exchange.method) ?? .GET
+        let request = APITransport.Request(method: method, path: exchange.place, purpose: "ask")
+        let answer = try await client.transport.exchange(request)
+        if answer.isSuccess { return "done" }
+        let setback = APIStatus(answer).setback(request, at: "server")
+        let wait = setback.retryAfter.map { ", after \($0)" } ?? ""
+        return "\(words(setback.error))\(setback.mayPass ? ", may pass" : "")\(wait)"
+    }
+
+    // MARK: In words
+
+    private static func words(_ node: Node) -> String {
+        let taints = node.taints.map { "\($0.key):\($0.effect.rawValue)" }.joined(separator: ",")
+        return "node \(node.name), \(node.ready ? "ready" : "not ready"), "
+            + "\(node.unschedulable ? "cordoned" : "open"), taints [\(taints)]"
+    }
+
+    private static func words(_ observation: ClusterObservation) -> String {
+        switch observation {
+        case .snapshot: "snapshot"
+        case .relisted: "relisted"
+        case .interrupted: "interrupted"
+        case .answered: "answered"
+        case .change(.node): "node"
+        case .change(.pod): "pod"
+        case .change(.podGone): "pod gone"
+        case .change(.budget): "budget"
+        case .change: "other"
+        }
+    }
+
+    private static func words(_ outcome: EvictionOutcome) -> String {
+        switch outcome {
+        case .admitted: "admitted"
+        case .gone: "gone"
+        case .budgetSpent(let message): "budget spent: \(message)"
+        case .budgetNotCounted(let pause): "budget not counted, again after \(pause)"
+        case .overloaded(let pause): "server overloaded, again after \(pause)"
+        case .denied(let message): "denied: \(message)"
+        case .impossible: "impossible for ever"
+        case .namespaceTerminating: "its namespace is ending"
+        }
+    }
+
+    private static func words(_ error: ControlError) -> String {
+        let code = error.description.split { !$0.isNumber }.first { $0.count == 3 && $0 != "127" }
+        return "\(error.kind) (\(code ?? "-"))"
+    }
+}

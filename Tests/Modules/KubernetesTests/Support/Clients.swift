@@ -1,0 +1,103 @@
+import BackendAPI
+import Foundation
+import TestSupport
+import Testing
+
+@testable import Kubernetes
+
+/// What came of asking something of a client.
+struct Call<Value> {
+    let result: Result<Value, ControlError>
+    /// Knows what the client has sent.
+    let api: StubAPI
+    let server: String
+    let waits: [Duration]
+
+    var value: Value { get throws { try result.get() } }
+
+    /// As in `refused: SERVER: 401, …`; empty where all went well.
+    var failure: String {
+        guard case .failure(let error) = result else { return "" }
+        return "\(error.kind): \(error.description.replacing(server, with: "SERVER"))"
+    }
+}
+
+extension StubAPI {
+    /// Connects to a stub, with a kubeconfig that may be changed, and asks something of the client.
+    static func call<Value>(
+        _ script: Script = [:],
+        change: (inout Kubeconfig) throws -> Void = { _ in },
+        _ body: (KubernetesClient) async throws -> Value
+    ) async throws -> Call<Value> {
+        try await serve(script) { api in
+            var config = api.kubeconfig
+            try change(&config)
+            let time = LeapTime()
+            let result: Result<Value, ControlError>
+            do { result = .success(try await config.withClient(time: time, body)) } catch let error as ControlError {
+                result = .failure(error)
+            }
+            return Call(result: result, api: api, server: config.server, waits: time.waits)
+        }
+    }
+
+    /// Connects, and no more.
+    static func connect(_ script: Script = [:], change: Change = { _ in }) async throws -> Call<Void> {
+        try await call(script, change: change) { _ in }
+    }
+
+    typealias Change = (inout Kubeconfig) throws -> Void
+}
+
+extension Kubeconfig {
+    func withClient<Value>(
+        time: LeapTime = LeapTime(),
+        rate: RequestRate = .standard,
+        _ body: (KubernetesClient) async throws -> Value
+    ) async throws -> Value {
+        let client = try await KubernetesClient.connect(self, userAgent: "test", time: time, rate: rate, jitter: { 1 })
+        let result: Result<Value, any Error>
+        do { result = .success(try await body(client)) } catch { result = .failure(error) }
+        try await client.shutdown()
+        return try result.get()
+    }
+}
+
+extension ControlError {
+    var kind: String {
+        switch self {
+        case .unreachable: "unreachable"
+        case .refused: "refused"
+        case .denied: "denied"
+        case .unexpected: "unexpected"
+        }
+    }
+}
+
+extension CredentialPlugin {
+    static func shell(_ script: String, _ environment: [String: String] = [:]) -> CredentialPlugin {
+        CredentialPlugin(
+            command: "/bin/sh",
+            arguments: ["-c", script],
+            environment: environment,
+            apiVersion: "client.authentication.k8s.io/v1",
+            source: "config"
+        )
+    }
+}
+
+/// A host and port at which nobody listens, and which no other test can get meanwhile: the port stays taken.
+func desertedAddress() throws -> String {
+    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+    var address = sockaddr_in()
+    address.sin_family = sa_family_t(AF_INET)
+    address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
+    var size = socklen_t(MemoryLayout<sockaddr_in>.size)
+    let status = withUnsafeMutablePointer(to: &address) { pointer in
+        pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { pointer in
+            bind(descriptor, pointer, size) == 0 ? getsockname(descriptor, pointer, &size) : -1
+        }
+    }
+    try #require(status == 0)
+    return "127.0.0.1:\(UInt16(bigEndian: address.sin_port))"
+}

@@ -1,0 +1,84 @@
+import Foundation
+import NIOCore
+import NIOPosix
+import TestSupport
+import Testing
+
+@testable import Kubernetes
+
+struct TLSTests {
+    /// Why a client that trusts the authority cannot speak to a server behind this front; empty where it can.
+    private func failure(_ front: TLSFront, _ change: StubAPI.Change = { _ in }) async throws -> String {
+        try await StubAPI.serve(through: front) { _, port in
+            try await StubAPI.connect { config in
+                config.server = "https://127.0.0.1:\(port)"
+                config.authority = .init(pem: Certificates.authority, source: "ca.crt")
+                try change(&config)
+            }.failure
+        }
+    }
+
+    private let demanding = TLSFront(
+        certificate: Certificates.server,
+        key: Certificates.serverKey,
+        authority: Certificates.authority
+    )
+    private func distrust(_ config: inout Kubeconfig) { config.authority?.pem = Certificates.otherAuthority }
+
+    @Test func `a server is spoken to only if the kubeconfig's authority vouches for it`() async throws {
+        #expect(try await failure(.good) == "")
+        let reason = "its certificate is not signed by the kubeconfig's certificate-authority: check that entry"
+        #expect(try await failure(.good, distrust) == "refused: SERVER: \(reason)")
+    }
+
+    @Test func `an expired certificate is told as such, unless the kubeconfig wants no verification`() async throws {
+        let expired = TLSFront(certificate: Certificates.expired, key: Certificates.expiredKey)
+        let reason = "its certificate expired at 2020-02-01T00:00:00.000Z: renew it on the control plane"
+        #expect(try await failure(expired) == "refused: SERVER: \(reason)")
+        #expect(try await failure(expired) { $0.skipsVerification = true } == "")
+    }
+
+    @Test func `a certificate with another name is refused, unless that name is asked for`() async throws {
+        let fix = "write a name that it has into the kubeconfig, as server or as tls-server-name"
+        #expect(try await failure(.named) == "refused: SERVER: its certificate is not made out to 127.0.0.1: \(fix)")
+        #expect(try await failure(.named) { $0.serverName = "api.internal" } == "")
+    }
+
+    @Test func `a server that does not take our certificate is told from one that we do not trust`() async throws {
+        let reason = "it did not accept our client certificate: renew it, and copy the new kubeconfig"
+        #expect(try await failure(demanding) == "refused: SERVER: \(reason)")
+        #expect(try await failure(demanding, distrust).hasPrefix("refused: SERVER: its certificate is not signed by"))
+    }
+
+    @Test func `a plugin's client certificate is shown to the server`() async throws {
+        func line(key: String) async throws -> String {
+            let status = #"{"clientCertificateData":\#(quoted(Certificates.server)),"clientKeyData":\#(quoted(key))}"#
+            let plugin = CredentialPlugin.shell(#"printf '{"status":%s}' "$STATUS""#, ["STATUS": status])
+            return try await failure(demanding) { $0.plugin = plugin }
+        }
+        #expect(try await line(key: Certificates.serverKey) == "")
+        #expect(try await line(key: "").contains(/^refused: .*no PEM/))
+    }
+
+    @Test func `a server that does not speak TLS is told from one that does`() async throws {
+        let call = try await StubAPI.connect { $0.server = $0.server.replacing("http", with: "https") }
+        #expect(call.failure.contains("it does not speak TLS"))
+    }
+
+    @Test func `a server that breaks off the handshake, as one that goes down does, may come back`() async throws {
+        let server = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .childChannelInitializer { channel in
+                channel.close(promise: nil)
+                return channel.eventLoop.makeSucceededVoidFuture()
+            }
+            .bind(host: "127.0.0.1", port: 0).get()
+        let call = try await StubAPI.connect { $0.server = "https://127.0.0.1:\(server.localAddress?.port ?? 0)" }
+        #expect(call.failure.hasPrefix("unreachable"))
+        try await server.close()
+    }
+}
+
+extension TLSFront {
+    static var good: TLSFront { TLSFront(certificate: Certificates.server, key: Certificates.serverKey) }
+    static var named: TLSFront { TLSFront(certificate: Certificates.named, key: Certificates.namedKey) }
+}

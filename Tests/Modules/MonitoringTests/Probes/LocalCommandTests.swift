@@ -1,0 +1,26 @@
+import Foundation
+import Testing
+
+@testable import Monitoring
+
+struct LocalCommandTests {
+    /// A pipe's reader sees its end once nobody is left who could write.
+    @Test func `a command that is broken off ends with all that it has started`() async throws {
+        let pipe = NSTemporaryDirectory() + "evenkeel-pipe-\(UUID().uuidString)"
+        try #require(mkfifo(pipe, 0o600) == 0)
+        defer { unlink(pipe) }
+        let reader = open(pipe, O_RDONLY | O_NONBLOCK)
+        try #require(reader >= 0)
+        defer { close(reader) }
+        let running = Task {
+            try await LocalCommand.failure(of: "exec 9>'\(pipe)'; echo up >&9; sleep 600 & wait", variables: [:])
+        }
+        var state = pollfd(fd: reader, events: Int16(POLLIN), revents: 0)
+        while poll(&state, 1, 0) == 0 { await Task.yield() }
+        running.cancel()
+        _ = await running.result
+        // What was written stays readable, and is not waited for.
+        state.events = 0
+        #expect(poll(&state, 1, 10_000) == 1, "a child still runs")
+    }
+}

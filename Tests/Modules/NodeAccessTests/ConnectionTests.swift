@@ -1,0 +1,158 @@
+// Logins, their refusals, and connections that break.
+import Config
+import Execution
+import Rollout
+import SSH
+import TestSupport
+import Testing
+
+@testable import NodeAccess
+
+@Suite struct ConnectionTests {
+    // MARK: Reaching
+
+    @Test func `one login serves all steps of a node, and a closed shell stays closed`() async throws {
+        try await TestNode.run { node in
+            let shell = node.shell()
+            try await shell.reach(node.target)
+            let step = PlaybookStep(name: "s", check: "false", run: "echo hello", verify: "true")
+            for _ in 0..<3 { #expect(try await shell.perform(step, on: node.target).output == "hello\n") }
+            await shell.close()
+            await #expect(throws: SSHError.connectionClosed(node.target.endpoint)) {
+                try await shell.reach(node.target)
+            }
+            #expect(try node.logins == 1)
+        }
+    }
+
+    @Test(arguments: [(0, 2), (2, 32)])
+    func `many nodes are reached, through jump hosts or few at a time, and nothing stays open`(
+        jumps: Int,
+        places: Int
+    )
+        async throws
+    {
+        try await TestNode.run { node in
+            node.options.loginsAtOnce = places
+            node.options.jumps = Array(repeating: node.target.endpoint, count: jumps)
+            let (shell, step) = (node.shell(), PlaybookStep(name: "s", run: "echo \"$NUMBER\""))
+            let tasks = (0..<12).map { number in
+                Task { try await shell.perform(step, on: node.target("node-\(number)"), ["NUMBER": "\(number)"]) }
+            }
+            for (number, task) in tasks.enumerated() { #expect(try await task.value.output == "\(number)\n") }
+            if jumps == 0 { #expect(try node.logins == 12) }
+            await shell.close()
+            try await node.expectNoSessions()
+        }
+    }
+
+    @Test func `a refusal names the node: no command, a closed port, a wrong key or passphrase, an unknown host`()
+        async throws
+    {
+        try await TestNode.run(["ForceCommand false"]) { node in
+            func refusal() async -> String {
+                let error = await #expect(throws: SSHError.self) { try await node.shell().reach(node.target) }
+                return error?.description ?? ""
+            }
+            #expect(await refusal() == SSHError.commandRefused(node.target.endpoint).description)
+
+            var closed = node.target
+            closed.ssh.port = FreePort.take()
+            await #expect(throws: SSHError.connectionRefused(closed.endpoint)) { try await node.shell().reach(closed) }
+            await #expect(throws: SSHError.connectionRefused(closed.endpoint)) {
+                try await node.shell().perform(PlaybookStep(name: "s", run: "true", retries: 3), on: closed)
+            }
+
+            try await SSHKeyPairs.shared.write(to: node.path("locked"), passphrase: "open sesame")
+            node.options.credentials = [.privateKeyFile(path: node.path("locked"), passphrase: "wrong sesame")]
+            let locked = await refusal()
+            #expect(
+                locked == SSHError.wrongPassphrase(path: node.path("locked")).description && !locked.contains("sesame")
+            )
+            node.options.credentials = [.privateKeyFile(path: node.path("stranger"), passphrase: nil)]
+            #expect(await refusal().hasPrefix("\(node.target.endpoint): login refused"))
+            node.options.hostKeys = .strict(KnownHosts(text: "", source: "site/known_hosts"))
+            let unknown = await refusal()
+            #expect(
+                unknown.hasPrefix("\(node.target.endpoint): unknown host key") && unknown.contains("site/known_hosts")
+            )
+        }
+    }
+
+    // MARK: Breaking
+
+    private static let lost = "the connection was lost; the script may have run, or may still run"
+
+    /// Cuts the connection the first time, and succeeds from then on.
+    private func cutOnce(_ mark: String) -> String { "test -e ~/\(mark) && exit 0; touch ~/\(mark); \(cutConnection)" }
+
+    @Test func `the check tells whether a script did its work before the connection broke`() async throws {
+        try await TestNode.run { node in
+            let done = PlaybookStep(name: "s", check: "test -e ~/a", run: cutOnce("a"), verify: "echo verified")
+            let report = try await node.perform(done)
+            #expect(report.outcome == .done && report.attempts == 1 && report.output.hasSuffix("verified\n"))
+            #expect(try node.logins == 2)
+            let once = try await node.perform(PlaybookStep(name: "s", check: "false", run: cutOnce("b")))
+            #expect(once.failure == "\(Self.lost); the step's check says that it is not done")
+            let twice = try await node.perform(PlaybookStep(name: "s", check: "false", run: cutOnce("c"), retries: 1))
+            #expect(twice.outcome == .done && twice.attempts == 2)
+        }
+    }
+
+    @Test func `what only looks is asked again when its connection breaks`() async throws {
+        try await TestNode.run { node in
+            let shell = node.shell()
+            let script = "echo asked >>~/asked; \(cutOnce("a"))"
+            #expect(try await shell.reconnectingOnce(node.target) { try await $0.execute(script) }.succeeded)
+            try await shell.reach(node.target)
+            #expect(try node.text("asked") == "asked\nasked\n")
+            #expect(try node.logins == 2)
+            let checked = PlaybookStep(name: "s", check: cutOnce("check"), run: "exit 1")
+            #expect(try await node.perform(checked).outcome == .alreadyDone)
+            #expect(try await node.perform(PlaybookStep(name: "s", verify: cutOnce("verify"))).outcome == .done)
+        }
+    }
+
+    @Test func `a host whose key changes between two steps is refused, naming both keys`() async throws {
+        try await TestNode.run { node in
+            let (shell, step) = (node.shell(), PlaybookStep(name: "s", run: "true"))
+            #expect(try await shell.perform(step, on: node.target).failure == nil)
+            try await node.host.kill()
+            try await node.host.start(newHostKey: true)
+            let refusal = await #expect(throws: SSHError.self) {
+                // A connection that the server has not cut yet is still good; the next one is not.
+                for _ in 0..<3 { _ = try await shell.perform(step, on: node.target) }
+            }
+            let message = refusal?.description ?? ""
+            #expect(message.contains("HOST KEY CHANGED") && message.ranges(of: "SHA256:").count == 2)
+            await shell.close()
+            try await node.expectNoSessions()
+        }
+    }
+
+    @Test func `a script that outlives its connection is waited for, never begun beside itself, and its outcome taken`()
+        async throws
+    {
+        try await TestNode.run { node in
+            let script = "echo begun >>~/begun; \(cutConnection)\nuntil test -e ~/go; do sleep 0.05; done; touch ~/done"
+            var step = PlaybookStep(name: "s", run: script, timeout: .seconds(60))
+            let first = try await node.perform(step)
+            #expect(first.outcome == .failed && first.failure == Self.lost)
+
+            let other = try await node.perform(
+                PlaybookStep(name: "s", run: "echo begun >>~/begun", timeout: .seconds(30))
+            )
+            #expect(other.outcome == .failed && other.failure?.contains("still runs on the node") == true)
+
+            step.check = "echo asked >>~/asked; test -e ~/done"
+            let time = LeapTime { count in
+                // It asks in vain at first, then the first script is let go.
+                if count == 3 { try node.write("", to: "go") }
+                if count >= 3 { try await wait { node.exists("done") } }
+            }
+            #expect(try await node.perform(step, time: time) == StepReport(name: "s", outcome: .alreadyDone))
+            #expect(try node.text("begun") + node.text("asked") == "begun\nasked\n")
+            #expect(time.waits.count >= 3)
+        }
+    }
+}

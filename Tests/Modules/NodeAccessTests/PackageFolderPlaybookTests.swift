@@ -1,0 +1,60 @@
+// Root installs what lies in a folder of the node, so the ready playbooks take nothing that others may change.
+import Config
+import Rollout
+import Testing
+
+@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+struct PackageFolderPlaybookTests {
+    /// What is wrong with a folder, how it came to be so, and what the refusal names.
+    private static let faults = [
+        ("a file of another user", "chown nobody \(folder)/one.deb", "change \(folder)/one.deb: "),
+        ("a file that others may write", "chmod o+w \(folder)/one.deb", "change \(folder)/one.deb: "),
+        ("a folder of another user", "chown nobody \(folder)", "change \(folder): "),
+        ("a folder where others may add files", "chmod 1777 \(folder)", "change \(folder): "),
+        ("a folder in another user's", "chown nobody /var/lib/evenkeel", "change /var/lib/evenkeel: "),
+        (
+            "a file that is elsewhere",
+            "mkdir /srv/bob; touch /srv/bob/two; chown nobody /srv/bob; ln -s /srv/bob/two \(folder)/two.deb",
+            "change /srv/bob: "
+        ),
+    ]
+
+    private static let folder = "/var/lib/evenkeel/packages"
+
+    @Test func `a folder that others may change is refused by name, and the advice mends it`() async throws {
+        try await PackageSite.run("service-reboot", with: .apt) { machine, _ in
+            machine.playbook.needed = nil
+            for (what, fault, name) in Self.faults {
+                try await machine.command("mkdir -p \(Self.folder); touch \(Self.folder)/one.deb; \(fault)")
+                #expect(try await machine.preflight().sortedCodes.contains("package-folder-unsafe"), "\(what)")
+                let refused = try await machine.prepare()
+                #expect(refused.last?.outcome == .failed, "\(what)")
+                let words = refused.last?.output ?? ""
+                #expect(words.contains("others than root may \(name)"), "\(what): \(words)")
+                let advice = try #require(words.split(separator: "`").dropFirst().first, "\(what): \(words)")
+                try await machine.command(String(advice))
+                #expect(try await machine.prepare().lines == ["send the packages: done"], "\(what)")
+            }
+        }
+    }
+
+    @Test func `packages in the folder of earlier versions are used, unless the new one is there`() async throws {
+        try await PackageSite.run("service-reboot", with: .apt) { machine, site in
+            let none = try await machine.perform()
+            #expect(none.last?.output.contains("there is no folder \(Self.folder): make it as root") == true)
+            try await machine.command(
+                site.make("one", "1", in: "/old") + site.install("/old")
+                    + site.make("one", "2", in: "/var/tmp/evenkeel")
+            )
+            #expect(try await machine.perform().trouble == nil)
+            #expect(try await machine.command("one") == "one 2\n")
+            try await machine.command("chown nobody /var/tmp/evenkeel")
+            let refused = try await machine.perform()
+            #expect(refused.last?.output.contains("others than root may change /var/tmp/evenkeel: ") == true)
+            try await machine.command("mkdir \(Self.folder)")
+            #expect(
+                try await machine.perform().last?.output.contains("there is no .deb file in \(Self.folder)") == true
+            )
+        }
+    }
+}

@@ -1,0 +1,108 @@
+// Each kind of trouble with packages is named before any node leaves service, and what only looks like one is not.
+import Config
+import TestSupport
+import Testing
+
+@testable import NodeAccess
+
+@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+struct PackagePreflightTests {
+    /// A defect, the codes that the checks must report, and the shell that removes it. The files of /source are restored
+    /// in any case.
+    private typealias Defect = (plant: String, codes: [String], mend: String)
+
+    /// The machine has the packages `one`, `other` and `kubelet`. /source has an update of `one`.
+    private func expect(
+        _ playbook: String,
+        with manager: PackageManager,
+        _ defects: (PackageSite) -> [Defect]
+    ) async throws {
+        let inputs = playbook == "service-reboot" ? ["PACKAGE_DIR": "/source"] : [:]
+        try await PackageSite.run(playbook, with: manager, inputs: inputs) { machine, site in
+            machine.playbook.needed = nil
+            try await machine.command(
+                site.make("one", "1", in: "/old") + site.make("other", "1", in: "/old")
+                    + site.make("kubelet", "1.35.4", in: "/old") + site.make("one", "2", in: "/source")
+                    + site.install("/old") + site.publish + "cp -a /source /good"
+            )
+            for defect in defects(site) {
+                try await machine.command(defect.plant)
+                let found = try await machine.preflight()
+                #expect(found.sortedCodes == defect.codes, "\(defect.plant)\n\(found.findings)")
+                #expect(!found.findings.contains { ($0.text + $0.fix).contains(/evenkeel\.\w{6}|hunter2/) })
+                try await machine.command("\(defect.mend)\nrm -r /source; cp -a /good /source")
+            }
+        }
+    }
+
+    @Test(arguments: PackageManager.allCases.prefix(Thoroughness.cases(2, of: 3)))
+    func `defects of the files in a folder`(manager: PackageManager) async throws {
+        try await expect("service-reboot", with: manager) { site in
+            [
+                ("truncate --size -40 /source/one*", ["package-damaged"], ""),
+                (site.make("other", "2", in: "/source", architecture: "s390x"), ["package-architecture"], ""),
+                (site.make("other", "2", in: "/source", needs: "absent"), ["update-kept-back"], ""),
+                (site.make("one", "3", in: "/source", path: "/usr/bin/other"), ["file-conflict"], ""),
+            ]
+        }
+    }
+
+    @Test func `a file may move to another package, and a hold may keep an update back`() async throws {
+        try await expect("service-reboot", with: .apt) { site in
+            let takesOver = site.make("one", "3", in: "/source", path: "/usr/bin/other")
+            return [
+                (site.make("one", "3", in: "/source", path: "/usr/bin/other", field: "Replaces: other"), [], ""),
+                (takesOver + site.make("other", "2", in: "/source", path: "/opt/other"), [], ""),
+                (
+                    site.make("one", "3", in: "/source", needs: "other (>= 2)") + site.make("other", "2", in: "/source")
+                        + site.hold("other"), [], ""
+                ),
+            ]
+        }
+    }
+
+    @Test func `defects of the machine`() async throws {
+        try await expect("service-reboot", with: .apt) { site in
+            let kernel =
+                site.make("one", "3", in: "/source", needs: "linux-image-lab") + site.makeKernel(2, in: "/source")
+            let smallBoot = "mount -t tmpfs -o size=3m tmpfs /boot; head -c 2000000 /dev/zero >/boot/initrd.img-1\n"
+            let overOpt = site.make("one", "3", in: "/source", path: "/opt/one") + "mount -t tmpfs tmpfs /opt -o"
+            let hook = #"echo 'DPkg::Pre-Invoke {"/gone --now"; "/away || true";};' >/etc/apt/apt.conf.d/hook"#
+            let list = "/var/lib/dpkg/info/other.list"
+            let broken = site.make("needy", "1", in: "/needy", needs: "absent") + "dpkg --force-depends -i /needy/*"
+            return [
+                (smallBoot, [], "umount /boot"),
+                (smallBoot + kernel, ["disk-full/boot"], "umount /boot"),
+                ("\(overOpt) ro", ["read-only/opt"], "umount /opt"),
+                ("\(overOpt) nr_inodes=20; cd /opt; touch $(seq 19)", ["disk-full/opt"], "umount /opt"),
+                ("chattr +i /usr/bin/one", ["file-immutable"], "chattr -i /usr/bin/one"),
+                ("mount -o remount,noexec /var/lib/dpkg", ["dpkg-noexec"], "mount -o remount,exec /var/lib/dpkg"),
+                ("mount -t tmpfs -o noexec tmpfs /var/tmp", [], "umount /var/tmp"),
+                (
+                    "echo 'root gone 755 /usr/bin/one' >/var/lib/dpkg/statoverride", ["dpkg-statoverride"],
+                    "rm /var/lib/dpkg/statoverride"
+                ),
+                ("mount --bind /bin/true /usr/bin/one", ["file-mounted"], "umount /usr/bin/one"),
+                (hook, ["apt-hook-missing"], "rm /etc/apt/apt.conf.d/hook"),
+                ("truncate --size -1 \(list)", ["package-database"], "echo >>\(list)"),
+                (broken, ["package-dependencies", "packages-broken"], "dpkg --purge needy"),
+            ]
+        }
+    }
+
+    @Test(arguments: PackageManager.allCases.prefix(Thoroughness.cases(2, of: 3)))
+    func `defects of a package source`(manager: PackageManager) async throws {
+        try await expect("os-patch", with: manager) { site in
+            let wantSignature =
+                manager == .apt
+                ? "sed -i 's/.trusted=yes.//' /etc/apt/sources.list; echo 'Suite: lab' >/source/Release"
+                : "printf 'gpgcheck=1\\npassword=hunter2\\n' | tee -a /etc/zypp/repos.d/* >>/etc/yum.repos.d/near.repo"
+            return [
+                (site.make("kubelet", "1.35.9", in: "/source") + site.publish, [], ""),
+                (site.make("kubelet", "1.36.2", in: "/source") + site.publish, ["kubernetes-not-held"], ""),
+                ("truncate --size -40 /source/one*", ["package-damaged"], ""),
+                (wantSignature, ["signature-refused"], ""),
+            ]
+        }
+    }
+}

@@ -1,0 +1,146 @@
+// containerd-upgrade and docker-upgrade on real apt, dnf and zypper. The programs in the packages are stand-ins.
+import Rollout
+import TestSupport
+import Testing
+
+@testable import NodeAccess
+
+@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+struct RuntimeUpgradeTests {
+    private static let managers = PackageManager.allCases.prefix(Thoroughness.cases(2, of: 3))
+
+    @Test(arguments: managers)
+    func `docker: both packages get the version that is asked for, and keep their hold and their configuration`(
+        manager: PackageManager
+    ) async throws {
+        let inputs = ["VERSION": "28.5.2-1", "PACKAGES": "engine settings"]
+        try await PackageSite.run("docker-upgrade", with: manager, inputs: inputs) { machine, site in
+            let packages = [("27.1.1", "/old"), ("28.5.2", "/source"), ("29.0.0", "/source")].map {
+                site.make("engine", $0, in: $1) + site.make("settings", $0, in: $1, path: "/etc/engine.conf")
+            }
+            try await machine.standIn("test ! -e /fail/docker", for: "docker")
+            try await machine.command(
+                packages.joined() + site.install("/old") + site.hold("engine") + site.publish + site.interrupt
+                    + PackageSite.unit(starting: "/usr/bin/engine") + "echo mine >/etc/engine.conf; mv /source /gone"
+            )
+            #expect(try await machine.preflight().sortedCodes == [site.interruptedCode, "source-unreachable"])
+            try await machine.command(site.finish + "mv /gone /source")
+            #expect(try await machine.preflight(["VERSION": "28.9-1"]).sortedCodes == ["package-not-offered"])
+            #expect(try await machine.preflight() == PreflightResult())
+
+            #expect(try await machine.prepare().lines == ["fetch Docker: done"])
+            let reports = try await machine.perform()
+            #expect(reports.lines == ["install Docker: done", "restart Docker: done"])
+            #expect(reports.noticeLines.contains { $0.hasPrefix("/etc/engine.conf.\(site.newEnding) is a new") })
+            let state = try await machine.command("engine; cat /etc/engine.conf; \(site.holds)")
+            #expect(state == "engine 28.5.2\nmine\nengine\n")
+            #expect(try await machine.calls() == ["systemctl restart docker"])
+            try await machine.fail("docker")
+            #expect(try await machine.perform().map(\.outcome) == [.alreadyDone, .failed])
+        }
+    }
+
+    /// As much of containerd as the checks ask: its version, and its configuration as it has read it.
+    private static func containerd(_ version: String) -> String {
+        """
+        test "$*" = "config dump" || { echo containerd v\(version); exit; }
+        test ! -e /fail/settings || { echo 'containerd: invalid disabled plugin URI "cri"' >&2; exit 1; }
+        cat /etc/containerd/config.toml
+        """
+    }
+
+    /// The machine has containerd 1.7.27 on hold, and the input FILE is the package of another version.
+    private func withContainerd(
+        _ version: String,
+        _ manager: PackageManager,
+        field: String = "",
+        _ body: (PracticeMachine, PackageSite) async throws -> Void
+    ) async throws {
+        try await PackageSite.run("containerd-upgrade", with: manager) { machine, site in
+            func package(_ version: String, in folder: String, field: String) -> String {
+                let program = Self.containerd(version)
+                return site.make(
+                    "containerd.io",
+                    version,
+                    in: folder,
+                    path: "/usr/bin/containerd",
+                    program: program,
+                    field: field
+                )
+            }
+            machine.inputs = ["VERSION": "\(version)-1", "FILE": machine.node.path("package")]
+            try await machine.command(
+                package("1.7.27", in: "/old", field: "") + package(version, in: "/new", field: field)
+                    + site.make("runc", "1", in: "/old") + site.install("/old") + site.hold("containerd.io")
+                    + PackageSite.unit(starting: "/usr/bin/containerd")
+                    + "mv /new/* ~/package; mkdir -p /etc/containerd; echo mine >/etc/containerd/config.toml"
+            )
+            try await body(machine, site)
+        }
+    }
+
+    @Test(arguments: managers)
+    func `containerd: the package comes from here, no source is asked, the hold stays, and the services restart`(
+        manager: PackageManager
+    ) async throws {
+        try await withContainerd("1.7.28", manager) { machine, site in
+            try await machine.command(
+                site.make("one", "1", in: "/source") + site.publish + site.interrupt + "rm -r /source"
+            )
+            #expect(try await machine.preflight().sortedCodes == [site.interruptedCode])
+            try await machine.command(site.finish)
+            #expect(try await machine.prepare().notDone == [])
+            #expect(try await machine.perform().notDone == [])
+            #expect(
+                try await machine.calls() == [
+                    "systemctl daemon-reload", "systemctl restart containerd", "systemctl restart kubelet",
+                    "systemctl is-active --quiet containerd", "systemctl is-active --quiet kubelet",
+                ]
+            )
+            let state = "containerd; containerd config dump; ls -A /var/lib/evenkeel/containerd; \(site.holds)"
+            #expect(try await machine.command(state) == "containerd v1.7.28\nmine\ncontainerd.io\n")
+            #expect(try await machine.prepare().map(\.outcome) == [.alreadyDone])
+            try await machine.fail("staying")
+            #expect(
+                try await machine.perform().lines
+                    == ["install containerd: alreadyDone", "restart containerd: failed (verify: exit status 1)"],
+                "a kubelet that ends again and again is not up"
+            )
+        }
+    }
+
+    @Test func `containerd: another version in the file, a removal, and a service with another program are named`()
+        async throws
+    {
+        try await withContainerd("1.7.28", .apt, field: "Conflicts: runc") { machine, _ in
+            #expect(try await machine.preflight(["VERSION": "1.7.29-1"]).sortedCodes == ["package-misnamed"])
+            try await machine.command(PackageSite.unit(starting: "/usr/local/bin/containerd"))
+            #expect(try await machine.preflight().sortedCodes == ["other-program/containerd", "package-removal"])
+        }
+    }
+
+    @Test func `containerd 1 to 2: the old one names what it has used, and the new one reads the configuration`()
+        async throws
+    {
+        try await withContainerd("2.1.9", .apt) { machine, _ in
+            try await machine.standIn(#"test "$1 $2" = "deprecations list" && cat /deprecations"#, for: "ctr")
+            #expect(try await machine.preflight().findings.map(\.kind) == [.unknown])
+            try await machine.command("echo null >/deprecations")
+            #expect(try await machine.preflight().findings == [])
+            try await machine.command(
+                """
+                printf '{"id": "io.containerd.deprecation/%s"}\\n' pull-schema-1-image cri-registry-mirrors >/deprecations
+                echo "  runtime_type = 'io.containerd.runc.v1'" >/etc/containerd/config.toml
+                """
+            )
+            #expect(
+                try await machine.preflight().findings.map { "\($0.kind) \($0.code)" } == [
+                    "problem containerd-settings", "problem containerd/pull-schema-1-image",
+                    "warning containerd/cri-registry-mirrors",
+                ]
+            )
+            try await machine.fail("settings")
+            #expect(try await machine.preflight().findings.first?.text.hasSuffix("plugin URI \"cri\"") == true)
+        }
+    }
+}

@@ -1,0 +1,174 @@
+import Config
+import Testing
+
+@testable import NodeAccess
+
+/// An upgrade with a way back, on a machine whose apt and dpkg are real and whose cluster programs stand in.
+@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+struct TwoStepUpgradeTests {
+    /// Makes the API server's manifest of what the cluster's settings say, as kubeadm does. The new version also
+    /// removes flags of the kubelet.
+    private static func kubeadm(_ version: String) -> String {
+        """
+        if test "$1" = version; then echo "v\(version)"; exit 0; fi
+        if test "$1" = config || test "$1" = certs; then exit 0; fi
+        echo "kubeadm $*" >>/var/log/calls
+        test ! -e "/fail/kubeadm-$2" || { echo "kubeadm: told to fail" >&2; exit 1; }
+        test \(version) = 1.35.4 || echo 'KUBELET_KUBEADM_ARGS=""' >\(KubeadmNode.flags)
+        {
+          sed -n 's/^    value: "\\(1[.][0-9]*\\)"$/    - --emulated-version=\\1/p' /var/lib/settings | head -n 1
+          echo "    image: registry.k8s.io/kube-apiserver:v\(version)"
+        } >/etc/kubernetes/manifests/kube-apiserver.yaml
+        """
+    }
+
+    private static let kubectl = """
+        case "$*" in
+        *"get configmap"*) cat /var/lib/settings ;;
+        *"create configmap"*) for file in "$@"; do test ! -f "$file" || cat "$file"; done ;;
+        *annotate*) shift 6; echo "kubectl $*" >>/var/log/calls ;;
+        *replace*) cat >/var/lib/settings ;;
+        esac
+        """
+
+    private static let settings = """
+        apiServer:
+          certSANs:
+          - api.example
+          extraArgs:
+          - name: authorization-mode
+            value: Node,RBAC
+        apiVersion: kubeadm.k8s.io/v1beta4
+        controllerManager: {}
+        kind: ClusterConfiguration
+        scheduler: {}
+        """
+
+    private func withNode(
+        as role: PlaybookRole = .firstControlPlane,
+        _ body: (PracticeMachine) async throws -> Void
+    ) async throws {
+        try await PracticeMachine.run("kubeadm-upgrade-two-step", as: role, inputs: ["SNAPSHOT_DIR": "none"]) {
+            machine in
+            try await KubeadmNode.install(
+                on: machine,
+                old: KubeadmNode.packages,
+                kubeadm: Self.kubeadm,
+                kubectl: { _ in Self.kubectl }
+            )
+            try await machine.command("cat >/var/lib/settings <<'SETTINGS'\n\(Self.settings)\nSETTINGS")
+            try await machine.command("echo '    - --feature-gates=Other=true' >/etc/kubernetes/manifests/another.yaml")
+            try await body(machine)
+        }
+    }
+
+    private func server(_ machine: PracticeMachine) async throws -> String {
+        try await machine.command("cat /etc/kubernetes/manifests/kube-apiserver.yaml; kubelet --version")
+    }
+
+    private static let image = "    image: registry.k8s.io/kube-apiserver"
+    private static let flag = "    - --emulated-version=1.35\n"
+    private static let trial = "\(flag)\(image):v1.36.2\nKubernetes v1.35.4\n"
+
+    @Test func `there, back, there again and on: the server changes, and the kubelet only at the end`() async throws {
+        try await withNode { machine in
+            func step(_ name: String, to state: String) async throws {
+                #expect(try await machine.at(name).prepare().trouble == nil)
+                #expect(try await machine.at(name).perform().trouble == nil)
+                #expect(try await server(machine) == state, "\(name)")
+            }
+            try await machine.command("apt-mark hold kubeadm")
+            let kept = "cat \(KubeadmNode.flags); apt-mark showhold"
+            let before = try await machine.command(kept)
+            try await step("trial", to: Self.trial)
+            #expect(try await machine.command(kept) == before)
+            let sections = try await machine.command("grep -c extraArgs /var/lib/settings")
+            #expect(sections == "3\n", "kubeadm reads only one extraArgs of a component")
+            let apply = "kubeadm upgrade apply --yes v1.36.2"
+            #expect(try await machine.calls() == ["\(apply) --etcd-upgrade=false --skip-phases=addon"])
+            try await step("back", to: "\(Self.image):v1.35.4\nKubernetes v1.35.4\n")
+            #expect(try await machine.command(kept) == before)
+            #expect(try await machine.at("back").wayBackProblems() == [], "a rollback can be repeated")
+            try await step("trial", to: Self.trial)
+            try await step("confirm", to: "\(Self.image):v1.36.2\nKubernetes v1.36.2\n")
+            #expect(try await machine.calls().contains(apply))
+            // Done once, nothing of it is done again but what harms nothing.
+            try await step("confirm", to: "\(Self.image):v1.36.2\nKubernetes v1.36.2\n")
+            #expect(try await !machine.calls().contains { $0.hasPrefix("kubeadm") })
+        }
+    }
+
+    @Test(arguments: [PlaybookRole.firstControlPlane, .controlPlane])
+    func `a normal upgrade removes an emulation that was left in the settings, and says so`(
+        role: PlaybookRole
+    ) async throws {
+        try await withNode(as: role) { machine in
+            try await machine.command(
+                "sed -i 's/^  extraArgs:/&\\n  - name: emulated-version\\n    value: \"1.35\"/' /var/lib/settings"
+            )
+            let notices = try await machine.at("").perform().noticeLines
+            #expect(notices.contains("--emulated-version was removed from the ConfigMap kubeadm-config"))
+            #expect(try await machine.command("cat /var/lib/settings") == Self.settings + "\n")
+            #expect(try await server(machine) == "\(Self.image):v1.36.2\nKubernetes v1.36.2\n")
+        }
+    }
+
+    @Test func `the way back to 1_33 gives the Node its CRI socket again, before kubeadm needs it`() async throws {
+        try await withNode(as: .controlPlane) { machine in
+            var back = machine.at("back")
+            back.environment.targetVersion = "v1.33.4"
+            for stage in back.playbook.stages.indices {
+                back.playbook.stages[stage].steps.removeAll { !$0.name.hasPrefix("upgrade the control plane") }
+            }
+            let socket = "unix:///var/run/crio/crio.sock"
+            try await back.command("echo 'containerRuntimeEndpoint: \(socket)' >/var/lib/kubelet/instance-config.yaml")
+            #expect(try await back.perform().trouble == nil)
+            #expect(
+                try await back.calls() == [
+                    "kubectl annotate --overwrite node node-1 kubeadm.alpha.kubernetes.io/cri-socket=\(socket)",
+                    "kubeadm upgrade node --etcd-upgrade=false --skip-phases=addon",
+                ]
+            )
+        }
+    }
+
+    @Test func `a step that fails is done again, and ends at the same version`() async throws {
+        try await withNode { machine in
+            try await machine.fail("kubeadm-apply")
+            #expect(try await machine.at("trial").perform().failedStep == "upgrade the control plane")
+            try await machine.mend()
+            #expect(try await machine.at("trial").perform().trouble == nil)
+            #expect(try await server(machine) == Self.trial)
+        }
+    }
+
+    @Test func `a server that behaves as the new version does not go back, and gates are looked at first`() async throws
+    {
+        try await withNode(as: .controlPlane) { machine in
+            try await machine.command("echo '\(Self.image):v1.36.2' >/etc/kubernetes/manifests/kube-apiserver.yaml")
+            #expect(try await machine.at("back").wayBackProblems() == ["way-back/closed"])
+            try await machine.command(
+                "echo '    - --feature-gates=X=true' >>/etc/kubernetes/manifests/kube-apiserver.yaml"
+            )
+            #expect(try await machine.at("trial").wayBackProblems() == ["way-back/feature-gates"])
+            #expect(try await machine.at("trial").wayBackProblems(["ALLOW_GATES": "yes"]) == [])
+        }
+    }
+}
+
+extension PracticeMachine {
+    fileprivate func at(_ step: String) -> PracticeMachine {
+        var machine = self
+        (machine.environment.upgradeStep, machine.environment.fromVersion) = (step, "v1.35.4")
+        machine.environment.targetVersion = step == "back" ? "v1.35.4" : "v1.36.2"
+        return machine
+    }
+
+    fileprivate func wayBackProblems(_ inputs: [String: String] = [:]) async throws -> [String] {
+        var machine = self
+        for stage in playbook.stages.indices {
+            machine.playbook.stages[stage].preflight.removeAll { $0.run != "check_control_plane" }
+        }
+        return try await machine.preflight(inputs).findings.map(\.code).filter { $0.hasPrefix("way-back/") }
+    }
+}

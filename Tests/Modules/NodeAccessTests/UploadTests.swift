@@ -1,0 +1,100 @@
+// A step's files, on a real sshd.
+import Config
+import Foundation
+import Rollout
+import Testing
+
+@testable import NodeAccess
+
+@Suite struct UploadTests {
+    private func step(bringing file: String, to target: String, sha256: String? = nil) -> PlaybookStep {
+        let upload = PlaybookUpload(file: PlaybookText(file), target: PlaybookText(target), sha256: sha256, mode: 0o750)
+        return PlaybookStep(name: "s", uploads: [upload], run: "touch ~/ran")
+    }
+
+    @Test func `files come before the run, with their paths filled in`() async throws {
+        try await TestNode.run { node in
+            try node.write("content\n", to: "it's $(x).deb")
+            let uploads = [
+                PlaybookUpload(file: "${NAME}.deb", target: "${DIR}/new/${NAME}", mode: 0o700),
+                PlaybookUpload(file: PlaybookText(node.path("user.pub")), target: "${DIR}/key"),
+            ]
+            let script = #"test -x "$DIR/new/$NAME"; cat "$DIR/new/$NAME"; touch ~/done"#
+            let step = PlaybookStep(name: "s", check: "test -e ~/done", uploads: uploads, run: script)
+            let variables = ["NAME": "it's $(x)", "DIR": node.path("dir")]
+            #expect(
+                try await node.perform(step, variables) == StepReport(name: "s", outcome: .done, output: "content\n")
+            )
+            #expect(try node.text("dir/key") == node.text("user.pub"))
+            #expect(try await node.perform(step, variables).outcome == .alreadyDone)
+        }
+    }
+
+    @Test func `a file that cannot be put there fails the step in one line`() async throws {
+        try await TestNode.run { node in
+            let cases = [
+                (step(bringing: "missing", to: node.path("x")), "cannot be read (No such file or directory)"),
+                (step(bringing: "boot", to: "${NONE}"), "upload: `` is no absolute path of a file"),
+                (step(bringing: "boot", to: "relative"), "upload: `relative` is no absolute path of a file"),
+                (step(bringing: "boot", to: "/proc/nothing/x"), "/proc/nothing/x: "),
+                (
+                    step(bringing: "boot", to: node.path("x"), sha256: String(repeating: "0", count: 64)),
+                    "has the SHA-256"
+                ),
+            ]
+            for (step, words) in cases {
+                let report = try await node.perform(step)
+                let failure = report.failure ?? ""
+                #expect(report.outcome == .failed && failure.contains(words) && !failure.contains("\n"), "\(failure)")
+            }
+            #expect(!node.exists("ran"))
+        }
+    }
+
+    @Test func `files are staged before anything runs, and found there later`() async throws {
+        try await TestNode.run(["ForceCommand cd; eval \"$SSH_ORIGINAL_COMMAND\""]) { node in
+            try node.write("content", to: "file")
+            let (shell, good) = (node.shell(), step(bringing: "file", to: node.path("dir/file")))
+            let first = try await shell.stage([good], on: node.target, variables: [:])
+            let file = try #require(first.files.first)
+            #expect(first.failure == nil && file.outcome == .sent && file.bytes == 7)
+            let staged = ".evenkeel/node-1/\(file.sha256)"
+            #expect(node.exists(staged) && !node.exists("dir/file") && !node.exists("ran"))
+            let again = try await shell.stage([good, step(bringing: "file", to: "b")], on: node.target, variables: [:])
+            #expect(again.files.map(\.outcome) == [.present])
+            #expect(again.failure == "s: upload: `b` is no absolute path of a file")
+            // What is not here any more cannot be sent again.
+            try FileManager.default.removeItem(atPath: node.path("file"))
+            #expect(try await shell.perform(good, on: node.target).failure == nil)
+            #expect(try node.text("dir/file") == "content")
+            #expect(!node.exists(staged))
+        }
+    }
+
+    @Test func `an upload goes on after its connection was cut, again and again`() async throws {
+        try await TestNode.run { node in
+            let content = (100_000..<300_000).map { String($0) }.joined()
+            try node.write(content, to: "file")
+            let head = """
+                echo "$2" >>~/rests
+                test $(wc -l <~/rests) -le 3 || exec /usr/bin/head "$@"
+                /usr/bin/head -c 300000; \(cutConnection)
+                """
+            try node.install(head, as: "head")
+            #expect(try await node.perform(step(bringing: "file", to: node.path("copy"))).failure == nil)
+            #expect(try node.text("rests") == "1200000\n900000\n600000\n300000\n")
+            #expect(try node.text("copy") == content)
+        }
+    }
+
+    @Test func `where the user may not write, root puts the file in its place`() async throws {
+        try await TestNode.run { node in
+            try node.useSudo(wanting: "hunter2", given: "hunter2")
+            let target = node.path("it's/there")
+            for _ in 0..<2 { #expect(try await node.perform(step(bringing: "boot", to: target)).failure == nil) }
+            #expect(try node.text("it's/there") == "old\n")
+            #expect(try FileManager.default.attributesOfItem(atPath: target)[.posixPermissions] as? Int == 0o750)
+            #expect(try FileManager.default.contentsOfDirectory(atPath: node.path("it's")) == ["there"])
+        }
+    }
+}

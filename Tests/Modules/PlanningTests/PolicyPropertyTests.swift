@@ -1,0 +1,109 @@
+import ClusterModel
+import Config
+import TestSupport
+import Testing
+
+@testable import EvenkeelCommands
+@testable import Planning
+
+/// Random clusters with random settings for every key of `policy`. The plans come from the planner alone, without the fallback to an
+/// earlier draft, so each fault of the search shows.
+struct PolicyPropertyTests {
+    /// For each key of `policy`, values as they stand in the settings file.
+    private static let values: [String: [String]] = [
+        "maxOut": ["1", "2", "3", "4", "5", "50%"],
+        "perZone": ["", "", "1", "2", "50%"],
+        "pools": ["[]", "[{label: \(zone)=z-0, maxOut: 1}]", "[{label: \(zone)=z-1, maxOut: 50%}]"],
+        "oneZoneAtATime": ["false", "false", "true"],
+        "defaultBudget": ["none", "1", "2", "50%"],
+        "canary": ["", "{nodes: 1}", "{nodes: 1, soak: 1m}", "{nodes: 2}", "{nodes: 3}"],
+        "jobs": ["evict", "wait:30m", "never"],
+        "skip": ["[]", "[]", "[w-2]", "[w-0, w-3]"],
+        "steering": ["true", "false"],
+        "rebalance": ["true", "false"],
+        "startFirst": ["true", "false"],
+        "pullImages": ["true", "false"],
+        "waivers": [
+            "[]", waivers("bare-pod shop/bare", "foreign-cordon w-0", "node-not-ready w-1"),
+            waivers("no-room shop/app-0", "impossible-budget shop/app-1", "two-budgets shop/app-0"),
+        ],
+        "maxFailures": ["1", "2"],
+        "onFailure": ["hold", "undo"],
+        "onDrift": ["replan", "halt"],
+        "pace": ["eager", "wave"],
+        "drainAhead": ["none", "1"],
+        "podsAtOnce": ["none", "2"],
+        "onWindowClose": ["finish", "pause"],
+    ]
+
+    private static let zone = "topology.kubernetes.io/zone"
+
+    private static func waivers(_ texts: String...) -> String {
+        let entries = texts.map { $0.split(separator: " ") }
+            .map { "{rule: \($0[0]), subject: \($0[1]), until: 2099-01-01, reason: agreed}" }
+        return "[\(entries.joined(separator: ", "))]"
+    }
+
+    @Test func `every key of the policy is drawn`() {
+        #expect(Set(Self.values.keys) == Set(PolicyOption.table.map(\.key)))
+    }
+
+    @Test(arguments: 1...Thoroughness.cases(12, of: 100))
+    func `a plan passes the verifier and keeps the canary's promise, whatever the policy`(seed: Int) throws {
+        for turn in 0..<6 {
+            let draw = try Draw(seed: UInt64(seed * 10 + turn), minors: [0, 0, 0, 1, 1, 2][turn])
+            let (plan, cluster) = (draw.plan, draw.cluster)
+            let which: Comment = "seed \(seed), turn \(turn): \(draw.text)"
+            #expect(plan.brokenClaims(on: cluster) == [], which)
+            let chosen = cluster.nodes.filter(plan.campaign.includes).map(\.name)
+            #expect(Set(plan.obstacles.compactMap(\.node) + plan.nodes).isSuperset(of: chosen), which)
+            #expect(plan.bounds.waves <= plan.totals.waves, which)
+            guard let canary = plan.policy.canary else { continue }
+            var watched = 0
+            for wave in plan.waves {
+                #expect(wave.nodes.count <= canary.nodes || watched >= canary.nodes, which)
+                if wave.isCanary { watched += wave.nodes.count }
+            }
+        }
+    }
+
+    private struct Draw {
+        var cluster: Cluster
+        let text: String
+        let plan: Plan
+
+        /// - Parameter minors: how far the upgrade goes; 0 for a maintenance.
+        init(seed: UInt64, minors: Int) throws {
+            var random = PlannerRandomCluster(seed: seed)
+            var generator = SeededGenerator(seed: seed + 1_000_000)
+            cluster = random.make(serversCarry: generator.below(6) == 0)
+            for var node in cluster.nodes {
+                node.kubeletVersion = v(30, 1)
+                cluster.apply(.node(node))
+            }
+            if cluster.controlPlane.servers.isEmpty { cluster.serverVersion = v(30 + minors, 1) }
+            var job = Pod(id: shop("job"), node: "w-\(generator.below(4))", requests: Resources(cpu: 100, pods: 1))
+            job.owner = OwnerReference(kind: "Job", name: "job")
+            cluster.apply(.pod(job))
+            let lines = values.sorted { $0.key < $1.key }.map {
+                "  \($0.key): \($0.value[generator.below($0.value.count)])"
+            }
+            text = (["policy:"] + lines).joined(separator: "\n")
+            let settings = try SiteSettings.load(file: "evenkeel.yaml", text: text).policy
+            var estimates = DurationEstimates()
+            estimates.overlapsWaves = settings.pace == .eager
+            var planner = CampaignPlanner(
+                cluster: cluster,
+                policy: try Policy(settings, file: "evenkeel.yaml"),
+                campaign: Campaign(
+                    purpose: minors == 0 ? .service : .upgrade(to: v(30 + minors, 1)),
+                    skippedNodes: settings.skip
+                ),
+                createdAt: Instant(milliseconds: 0),
+                estimates: estimates
+            )
+            planner.effort = 12
+            plan = planner.plan()
+        }
+    }
+}

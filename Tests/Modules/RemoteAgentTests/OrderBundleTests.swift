@@ -1,0 +1,58 @@
+import Foundation
+import Testing
+
+@testable import RemoteAgent
+
+/// What comes on a stick is not believed.
+struct OrderBundleTests {
+    /// A bundle with two files, one of which is empty.
+    private static func bundle(in folder: String) throws -> (OrderBundle, [OrderedFile]) {
+        let files = try [("a", "packages"), ("b", "")].map { name, text in
+            try Data(text.utf8).write(to: URL(fileURLWithPath: "\(folder)/\(name)"))
+            return try OrderedFile(path: name, at: "\(folder)/\(name)")
+        }
+        let bundle = OrderBundle(path: "\(folder)/1.bundle")
+        try bundle.write(Data("order".utf8), files.map { ($0, "\(folder)/\($0.path)") })
+        return (bundle, files)
+    }
+
+    @Test func `what was put into a bundle comes out of it`() async throws {
+        try await inFolder { folder in
+            let (bundle, files) = try Self.bundle(in: folder)
+            #expect(try bundle.orderText() == Data("order".utf8))
+            try bundle.unpack(files.map { ($0, "\(folder)/out/\($0.path)") })
+            #expect(files.allSatisfy { $0.lies(at: "\(folder)/out/\($0.path)") })
+        }
+    }
+
+    @Test func `a bundle that is cut or changed anywhere lays down no wrong file`() async throws {
+        try await inFolder { folder in
+            let (bundle, files) = try Self.bundle(in: folder)
+            let whole = try Data(contentsOf: URL(fileURLWithPath: bundle.path))
+            for place in stride(from: 0, to: whole.count, by: 7) {
+                var changed = whole
+                changed[place] ^= 0x40
+                for data in [changed, whole[..<place]] {
+                    try data.write(to: URL(fileURLWithPath: bundle.path))
+                    try? bundle.unpack(files.map { ($0, "\(folder)/out/\($0.path)") })
+                    for file in files where FileManager.default.fileExists(atPath: "\(folder)/out/\(file.path)") {
+                        #expect(file.lies(at: "\(folder)/out/\(file.path)"), "\(place)")
+                    }
+                    try? FileManager.default.removeItem(atPath: "\(folder)/out")
+                }
+            }
+        }
+    }
+
+    @Test func `an order names no file outside of its folder`() throws {
+        let digest = String(repeating: "a", count: 64)
+        let good = ["/srv/packages.tar", "tools/a..b"].map { OrderedFile(path: $0, sha256: digest, bytes: 1) }
+        #expect(good.allSatisfy { $0.isSane })
+        let odd = [
+            OrderedFile(path: "../../etc/passwd", sha256: digest, bytes: 1),
+            OrderedFile(path: "", sha256: digest, bytes: 1),
+            OrderedFile(path: "a", sha256: "../a", bytes: 1), OrderedFile(path: "a", sha256: digest, bytes: -1),
+        ]
+        #expect(!odd.contains { $0.isSane })
+    }
+}

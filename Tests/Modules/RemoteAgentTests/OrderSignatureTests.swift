@@ -1,0 +1,75 @@
+import Foundation
+import Subprocess
+import Testing
+
+@testable import RemoteAgent
+
+/// Signatures that are checked here, against what `ssh-keygen` says of the same ones.
+struct OrderSignatureTests {
+    /// Files of those who may sign, with `KIM` and `LEE` for their keys, and whether each is simple enough to be read here.
+    private static let files: KeyValuePairs<String, (lines: String, isPlain: Bool)> = [
+        "both may sign": ("kim KIM\n# a comment\n\nlee LEE\n", true),
+        "both may sign orders": (
+            "kim namespaces=\"order@evenkeel\" KIM\nlee namespaces=\"file,order@evenkeel\" LEE\n", true
+        ),
+        "one was removed": ("kim KIM\n", true),
+        "one may sign files only": ("kim KIM\nlee namespaces=\"file\" LEE\n", true),
+        "nobody may sign": ("", true),
+        "one was revoked by date": ("kim KIM\nlee valid-before=\"20200101\" LEE\n", false),
+        "a pattern": ("kim namespaces=\"*@evenkeel\" KIM\n", false),
+        "two names for one key": ("kim,lee KIM\n", false),
+    ]
+
+    private static func keygen(_ words: String...) async throws -> String {
+        let made = try await Subprocess.run(
+            .name("ssh-keygen"),
+            arguments: Arguments(words),
+            output: .string(limit: 4096)
+        )
+        try #require(made.terminationStatus.isSuccess)
+        return made.standardOutput
+    }
+
+    @Test func `people who sign by one pattern are told why they count as one`() {
+        #expect(OrderSignatures.doubt(about: ["*@vendor.example"]).contains("*@vendor.example counts as one person"))
+        #expect(OrderSignatures.doubt(about: ["kim@vendor.example"]).isEmpty)
+    }
+
+    @Test func `a signature counts here if it counts for ssh-keygen`() async throws {
+        try await inFolder { folder in
+            var keys: [String: String] = [:]
+            var text = SignedText(payload: Data("an order\n".utf8))
+            for name in ["kim", "eve", "lee"] {
+                _ = try await Self.keygen("-q", "-t", "ed25519", "-N", "", "-C", name, "-f", "\(folder)/\(name)")
+                let key = try String(contentsOfFile: "\(folder)/\(name).pub", encoding: .utf8)
+                keys[name.uppercased()] = key.trimmingCharacters(in: .newlines)
+                text = try await OrderSignatures.sign(text, as: .order, with: "\(folder)/\(name)")
+            }
+            let changed = SignedText(payload: Data("another order\n".utf8), signatures: text.signatures)
+            let asReport = try await OrderSignatures.sign(
+                SignedText(payload: text.payload),
+                as: .report,
+                with: "\(folder)/kim"
+            )
+            let broken = SignedText(
+                payload: text.payload,
+                signatures: text.signatures.map { $0.replacing("A", with: "B") }
+            )
+            // People see whose key it was, by the name that ssh-keygen gives it.
+            let fingerprint = try await Self.keygen("-l", "-f", "\(folder)/kim.pub").split(separator: " ")[1]
+            #expect(OrderSignatures.strangers(of: changed).contains(fingerprint))
+
+            let file = "\(folder)/signers"
+            for (name, allowed) in Self.files {
+                let lines = allowed.lines.replacing(/KIM|LEE/) { keys[String($0.output)] ?? "" }
+                try Data(lines.utf8).write(to: URL(filePath: file))
+                #expect((AllowedSigners(lines) != nil) == allowed.isPlain, "\(name)")
+                for (text, isGood) in [(text, true), (changed, false), (asReport, false), (broken, false)] {
+                    let here = try await OrderSignatures.signers(of: text, as: .order, allowed: file)
+                    let there = try await OrderSignatures.signersByKeygen(of: text, as: .order, allowed: file)
+                    #expect(here == there && (isGood || here.isEmpty), "\(name)")
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,102 @@
+import ClusterModel
+import Foundation
+import Testing
+
+@testable import RemoteAgent
+
+struct OrderTests {
+    private static let now = Instant(milliseconds: 1_797_700_000_000)
+    private static let end = now + .seconds(60)
+
+    private static func order(serial: Int = 5, cluster: String = "c1", notBefore: Instant? = nil) -> Order {
+        Order(serial: serial, action: .run, cluster: cluster, notBefore: notBefore, notAfter: end, plan: "{}")
+    }
+
+    private static func site(_ now: Instant = now, last: Int = 4, latest: Instant = now) -> Order.Circumstances {
+        Order.Circumstances(lastSerial: last, cluster: "c1", now: now, latest: latest)
+    }
+
+    @Test func `an order is followed once, in its time, and on its own cluster`() throws {
+        try Self.order().check(Self.site())
+        let refused: [(Order, Order.Circumstances, String)] = [
+            (Self.order(serial: 4), Self.site(), "was used already"),
+            (Self.order(serial: 3), Self.site(), "was used already"),
+            (Self.order(cluster: "c2"), Self.site(), "is for another cluster"),
+            (Self.order(), Self.site(Self.end), "has expired"),
+            (Self.order(notBefore: Self.now + .seconds(9)), Self.site(), "is not valid before"),
+            (Self.order(), Self.site(latest: Self.now + .seconds(3600)), "set it right"),
+        ]
+        for (order, site, reason) in refused {
+            let refusal = #expect(throws: OrderRefusal.self) { try order.check(site) }
+            #expect(refusal?.description.contains(reason) == true, "\(reason): \(refusal?.description ?? "")")
+        }
+    }
+
+    @Test(arguments: [Order.Action.pause, .abort, .revoke])
+    func `an order that only stops needs no new number, no date and no right clock, but its own cluster`(
+        action: Order.Action
+    ) throws {
+        var order = Order(serial: 4, action: action, cluster: "c1", notAfter: Self.now + .seconds(-1))
+        try order.check(Self.site(latest: Self.now + .seconds(3600)))
+        order.cluster = "c2"
+        #expect(throws: OrderRefusal.self) { try order.check(Self.site()) }
+    }
+
+    private static func signed(_ serial: Int, _ action: Order.Action) throws -> (Order, SignedText) {
+        let order = Order(serial: serial, action: action, cluster: "c1", notAfter: end)
+        return (order, try SignedText(order))
+    }
+
+    @Test func `an order that only stops is followed once, and never against newer work`() throws {
+        var record = try AgentRecord.read(from: "/nowhere/agent.json")
+        for (order, text) in try [Self.signed(3, .maintain), Self.signed(5, .resume), Self.signed(7, .check)] {
+            record.take(order, text)
+        }
+        func awaited(_ action: Order.Action, standing: Int? = 3) throws -> [Int] {
+            try (1...8).filter { serial in
+                let (order, text) = try Self.signed(serial, action)
+                return record.awaits(stop: order, text, standing: standing)
+            }
+        }
+        #expect(try awaited(.revoke) == [3, 4, 5, 6, 7, 8] && awaited(.revoke, standing: nil) == [8])
+        #expect(try awaited(.pause) == [5, 6, 7, 8])
+        let (order, text) = try Self.signed(6, .pause)
+        record.take(order, text)
+        #expect(try awaited(.pause) == [5, 7, 8] && awaited(.abort) == [5, 6, 7, 8])
+        #expect(record.serial == 7)
+    }
+
+    @Test func `the record of an older release lets none of its orders be followed again`() throws {
+        let (last, text) = try Self.signed(4, .abort)
+        let file = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
+        defer { try? FileManager.default.removeItem(at: file) }
+        var older = AgentRecord()
+        (older.serial, older.taken) = (4, text.digest)
+        try older.write(to: file.path)
+        let record = try AgentRecord.read(from: file.path)
+        let (earlier, other) = (try Self.signed(3, .pause), try Self.signed(4, .pause))
+        #expect(!record.awaits(stop: last, text, standing: nil))
+        #expect(!record.awaits(stop: earlier.0, earlier.1, standing: nil))
+        #expect(record.awaits(stop: other.0, other.1, standing: nil))
+    }
+
+    @Test func `a standing order says how long it holds, and with an end is refused by older agents`() throws {
+        var (order, _) = try Self.signed(5, .maintain)
+        #expect(order.validity == "valid until it is revoked, if the site takes it before \(Self.end)")
+        let until = Self.now + .seconds(30)
+        order.end(at: until)
+        #expect(order.validity == "valid until \(until), if the site takes it before \(until)")
+        #expect(order.apiVersion != "evenkeel/v1")
+        try order.check(Self.site())
+    }
+
+    @Test func `signatures stand below the text, and nothing else may`() throws {
+        var text = try SignedText(Self.order())
+        for name in ["one", "two"] { text.add("-----BEGIN SSH SIGNATURE-----\n\(name)\n-----END SSH SIGNATURE-----") }
+        let again = try SignedText(file: text.file)
+        #expect(again == text && again.signatures.count == 2)
+        #expect(try again.read(Order.self) == Self.order())
+        #expect(throws: OrderRefusal.self) { try SignedText(file: text.file + Data("more".utf8)) }
+        #expect(throws: OrderRefusal.self) { try SignedText(payload: Data("{".utf8)).read(Order.self) }
+    }
+}

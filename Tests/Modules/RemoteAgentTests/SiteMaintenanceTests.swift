@@ -1,0 +1,118 @@
+import ClusterModel
+import Execution
+import Foundation
+import Reporting
+import TestSupport
+import Testing
+
+@testable import RemoteAgent
+
+/// What a vendor sees of a site that maintains itself.
+struct SiteMaintenanceTests {
+    private static let now = Instant(milliseconds: 1_797_700_000_000)
+    private static let lastWeek = now + .seconds(-7 * 86_400)
+
+    /// A site with the entry `x1`, whose windows have ended so, each with this many nodes done.
+    private static func report(
+        _ windows: [(WindowOutcome.Result, Int)] = [(.done, 4)],
+        change: (inout MaintenanceRecord) -> Void = { _ in }
+    ) -> SiteReport {
+        var record = MaintenanceRecord()
+        (record.accountedUntil, record.lastSuccess) = (["x1": now], ["x1": lastWeek])
+        record.outcomes = windows.map {
+            WindowOutcome(maintenance: "x1", closing: now, at: now, result: $0, text: "w-7", nodesDone: $1)
+        }
+        change(&record)
+        var report = SiteReport(
+            site: "s1",
+            number: 1,
+            at: now,
+            release: "1",
+            clusterName: "c",
+            identity: "i",
+            serial: 3
+        )
+        (report.standing, report.maintenance) = (3, ReportedMaintenance(record))
+        return report
+    }
+
+    private static func stopped(by cause: String?, _ report: SiteReport, of entry: String? = "x1") -> SiteReport {
+        var report = report
+        report.run = .init(run: "r1", state: "paused", reason: nil, nodesDone: 1, nodesTotal: 4)
+        report.run?.stoppedBy = cause
+        report.run?.maintenance = entry
+        return report
+    }
+
+    private static func changed(_ change: (inout SiteReport) -> Void) -> SiteReport {
+        var report = report()
+        change(&report)
+        return report
+    }
+
+    private static func open(isPaused: Bool) -> SiteReport {
+        var window = MaintenanceRecord.OpenWindow(closing: now)
+        (window.trouble, window.isPaused) = ("w-7", isPaused)
+        return report { $0.open = ["x1": window] }
+    }
+
+    private static let notice = MaintenanceNotice(event: "blocked", at: now, text: "w-7")
+
+    private static let cases: [(report: SiteReport, state: String, line: String)] = [
+        (report(), "good", "x1: last window: done; last success: \(lastWeek)"),
+        (report([(.failed, 0), (.nothingNeeded, 0)]), "good", "last window: nothing needed"),
+        (report([(.skipped, 0)]), "good", "last window: skipped"),
+        (report([(.failed, 0)]) { $0.lastSuccess = nil }, "needs you", "failed; last success: never; reason: w-7"),
+        (report([(.partlyDone, 3)]), "needs you", "last window: partly done"),
+        (stopped(by: "window", report([(.partlyDone, 0)])), "waits", "r1 waits for its next window"),
+        (stopped(by: "window", report([(.partlyDone, 0), (.partlyDone, 0)])), "needs you", "reason: w-7"),
+        (stopped(by: "window", report(), of: nil), "needs you", "r1 waits for a person"),
+        (stopped(by: "service", report()), "waits", "r1 waits for the agent"),
+        (stopped(by: "person", report()), "needs you", "r1 waits for a person"),
+        (stopped(by: nil, report(), of: nil), "needs you", "r1 waits for a person"),
+        (open(isPaused: false), "needs you", "x1: its window is open, but w-7"),
+        (open(isPaused: true), "waits", "x1: its window is open, but w-7"),
+        (report { $0.notices = [notice, notice] }, "needs you", "notices that no hook has taken yet: 2"),
+        (changed { $0.maintenance?.failure = "w-7" }, "needs you", "its maintenance cannot start: w-7"),
+        (changed { $0.clusterTrouble = "w-7" }, "needs you", "it cannot reach its cluster: w-7"),
+        (changed { $0.certificateEnds = now + .seconds(29 * 86_400) }, "needs you", "certificate ends in 29 days"),
+        (changed { $0.certificateEnds = now + .seconds(-60) }, "needs you", "its client certificate has ended"),
+        (changed { $0.certificateEnds = now + .seconds(30 * 86_400) }, "good", "it maintains itself by order 3"),
+        (changed { $0.standingUntil = lastWeek }, "good", "its standing order 3 has ended at \(lastWeek)"),
+        (changed { $0.standingUntil = now + .seconds(1) }, "good", "by order 3 until \(now + .seconds(1))"),
+        (changed { $0.revocation = .init(standing: 1, by: 2) }, "good", "its standing order 1 was revoked by order 2"),
+    ]
+
+    @Test(arguments: cases)
+    func `a site is good only if its windows and its run need nobody`(
+        report: SiteReport,
+        state: String,
+        line: String
+    ) throws {
+        let entries = SiteEntry.all([try SignedText(report).read(SiteReport.self)], now: Self.now)
+        #expect(entries.map(\.state.word) == [state])
+        let json = String(decoding: try JSONEncoder().encode(entries), as: UTF8.self)
+        let table = SiteTable(entries, now: Self.now).text(width: 200, color: false)
+        for text in [table, SitePage(entries, now: Self.now).text, json] { #expect(text.contains(line), "\(text)") }
+        let korean = SitePage(entries, now: Self.now, language: .ko).text
+        #expect(PageWords.english(in: korean, names: []).isEmpty)
+    }
+
+    @Test func `only the reason of a trouble can take a name from the site`() throws {
+        let report = Self.report([(.skipped, 0)]) { record in
+            record.notices = [Self.notice]
+            record.served = ["x1": ["w-7"]]
+        }
+        #expect(!String(decoding: try SignedText(report).file, as: UTF8.self).contains("w-7"))
+    }
+
+    @Test func `the failure of an entry that was revoked needs nobody`() {
+        let report = Self.report([(.failed, 0)]) { $0.accountedUntil = [:] }
+        #expect(SiteEntry([report], now: Self.now)?.troubles == [])
+    }
+
+    @Test func `the days until the certificate ends count from now`() {
+        let report = Self.changed { $0.certificateEnds = Self.now + .seconds(100 * 86_400) }
+        #expect(SiteEntry([report], now: Self.now + .seconds(60))?.certificateDaysLeft == 99)
+    }
+}

@@ -1,0 +1,121 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import Reporting
+
+/// The page in the hands of a browser, as a customer opens it; with `make conformance`.
+@Suite(.serialized, .enabled(if: Browser.isWanted, "make conformance installs the browser")) struct BrowserTests {
+    private static let languages = [ReportLanguage.en, .ko]
+
+    @Test(arguments: languages) func `the page complains of nothing and asks nobody for anything`(
+        language: ReportLanguage
+    ) throws {
+        try Self.browse(language: language) { browser in
+            #expect(browser.complaints.isEmpty)
+            #expect(browser.requests.isEmpty)
+        }
+    }
+
+    @Test(arguments: languages) func `every number on the page is the JSON's`(language: ReportLanguage) throws {
+        try Self.browse(language: language) { browser in
+            let complaints = try #require(try browser.evaluate(PageAudit.numbers) as? [String])
+            #expect(complaints.isEmpty)
+            let count = try browser.evaluate("document.querySelectorAll('data').length") as? Int
+            #expect(count ?? 0 > 40)
+        }
+    }
+
+    @Test(arguments: languages) func `everybody can read it, on a phone, a screen and paper, by day and by night`(
+        language: ReportLanguage
+    ) throws {
+        try Self.browse(language: language) { browser in
+            for look in Look.all + [Look(name: "phone", width: 360)] {
+                try look.show(in: browser)
+                let complaints = try #require(try browser.evaluate(PageAudit.accessibility) as? [String])
+                #expect(complaints.isEmpty, "\(look.name)")
+            }
+        }
+    }
+
+    @Test func `a long night can be read as well`() throws {
+        try Self.browse(BigNight.report) { browser in
+            for look in [Look(name: "phone", width: 390), Look(name: "paper", width: 688, isOnPaper: true)] {
+                try look.show(in: browser)
+                for audit in [PageAudit.numbers, PageAudit.accessibility] {
+                    #expect(try #require(try browser.evaluate(audit) as? [String]).isEmpty, "\(look.name)")
+                }
+            }
+        }
+    }
+
+    @Test func `the keyboard skips to the content and reaches whatever scrolls`() throws {
+        try Self.browse(language: .en) { browser in
+            try browser.show(width: 500)
+            try browser.press("Tab")
+            try Self.expectFocus(on: "skip", in: browser)
+            try browser.press("Enter")
+            #expect(try browser.evaluate("location.hash") as? String == "#content")
+            let boxes = try browser.evaluate("document.querySelectorAll('.scroll').length") as? Int ?? 0
+            for _ in 0..<boxes {
+                try browser.press("Tab")
+                try Self.expectFocus(on: "scroll", in: browser)
+            }
+        }
+    }
+
+    /// The recorded pictures were looked at by a person before they were put there.
+    @Test(arguments: Look.all) func `the page looks as recorded`(look: Look) throws {
+        try Self.browse(language: look.language) { browser in
+            try look.show(in: browser)
+            let picture = try browser.picture()
+            let file = Project.file("Tests/Modules/ReportingTests/Golden/page-\(look.name).png")
+            if ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] == "1" {
+                try picture.write(to: file)
+                Issue.record("recorded \(file.lastPathComponent): look at it")
+                return
+            }
+            let golden = try Data(contentsOf: file).base64EncodedString()
+            // The page itself lets no script fetch anything.
+            try browser.open("<!doctype html><title>-</title>")
+            let difference = PageAudit.difference(golden, picture.base64EncodedString())
+            #expect(try browser.evaluate(difference) as? Double ?? 1 < 0.02)
+        }
+    }
+
+    private static func expectFocus(on style: String, in browser: Browser) throws {
+        let focus = try #require(try browser.evaluate(PageAudit.focus) as? [Any])
+        let (styles, isSeen) = (focus[0] as? String ?? "", focus[1] as? Bool)
+        #expect(styles.contains(style) && isSeen == true)
+    }
+
+    private static func browse(
+        _ report: PeriodReport = PeriodStory.whole,
+        language: ReportLanguage = .en,
+        _ body: (Browser) throws -> Void
+    ) throws {
+        let browser = try Browser()
+        defer { browser.close() }
+        try browser.open(ReportPage.render(report, language: language))
+        try body(browser)
+    }
+}
+
+/// A way in which somebody looks at the page.
+struct Look: Sendable, CustomTestStringConvertible {
+    static let all = [
+        Look(name: "light"), Look(name: "dark", isDark: true), Look(name: "korean", language: .ko),
+        // A4 without its margins.
+        Look(name: "paper", width: 688, isOnPaper: true),
+    ]
+
+    var name: String
+    var language = ReportLanguage.en
+    var width = 1100
+    var isDark = false
+    var isOnPaper = false
+
+    var testDescription: String { name }
+
+    func show(in browser: Browser) throws { try browser.show(width: width, dark: isDark, onPaper: isOnPaper) }
+}

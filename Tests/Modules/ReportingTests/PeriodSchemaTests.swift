@@ -1,0 +1,62 @@
+import Availability
+import Foundation
+import Reporting
+import TestSupport
+import Testing
+
+struct PeriodSchemaTests {
+    private let schema: JSON
+
+    init() throws { schema = try JSON(file: Project.file("docs/period-report.schema.json")) }
+
+    @Test func `a period's JSON is what the schema says`() throws {
+        #expect(faults(try JSON(file: Golden.folder().appending(path: "period.json")), schema, at: "report") == [])
+    }
+
+    @Test func `the schema knows the control plane's probe and a crashed run`() throws {
+        var story = Story()
+        story.isAtWork = false
+        let id = ProbeID(workload: "", name: "control plane", source: "api", interval: .seconds(5))
+        let report = PeriodReport([story], probes: [ProbeRecord(id, sources: [[.up(0, 60)]])], now: 60)
+        #expect(report.controlPlane != nil && report.runs.map(\.state) == [.crashed])
+        #expect(faults(try JSON(of: report), schema, at: "report") == [])
+    }
+
+    @Test func `the schema knows the notices of steps`() throws {
+        let report = PeriodReport([StepNoticeTests.story])
+        #expect(report.runs.first?.notices?.count == 2)
+        #expect(faults(try JSON(of: report), schema, at: "report") == [])
+    }
+
+    @Test func `the schema finds what is missing, unknown or of another type`() {
+        #expect(faults(.object(["cluster": .number(1), "x": .null]), schema, at: "r").count > 3)
+    }
+
+    private func faults(_ value: JSON, _ part: JSON, at path: String) -> [String] {
+        if case .string(let reference) = part["$ref"] {
+            return faults(value, schema["$defs"][String(reference.split(separator: "/").last ?? "")], at: path)
+        }
+        switch value {
+        case .object(let members):
+            let missing = part["required"].strings.filter { members[$0] == nil }.map { "\(path): no \($0)" }
+            return missing
+                + members.sorted { $0.key < $1.key }.flatMap { key, member in
+                    part["properties"][key] == .null
+                        ? ["\(path): unknown \(key)"]
+                        : faults(member, part["properties"][key], at: "\(path).\(key)")
+                }
+        case .array(let elements):
+            return elements.flatMap { faults($0, part["items"], at: path + "[]") }
+        case .string(let text):
+            let choices = part["enum"].strings
+            let fits = part["type"] == .string("string") || part["const"] == value || choices.contains(text)
+            return fits ? [] : ["\(path): \(text)"]
+        case .number(let number):
+            let isWhole = number == number.rounded()
+            let fits = part["type"] == .string("number") || (part["type"] == .string("integer") && isWhole)
+            return fits ? [] : ["\(path): \(number)"]
+        case .bool: return part["type"] == .string("boolean") ? [] : ["\(path): a boolean"]
+        case .null: return ["\(path): null"]
+        }
+    }
+}

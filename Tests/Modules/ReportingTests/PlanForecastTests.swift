@@ -1,0 +1,67 @@
+import Availability
+import ClusterModel
+import Planning
+import Testing
+
+@testable import Reporting
+
+struct PlanForecastTests {
+    private let solo = WorkloadID.deployment("solo")
+    private let none = TimeEstimate(low: 0, high: 0)
+
+    private var cluster: Cluster {
+        let homes = [("web-0", "n-1"), ("web-1", "n-1"), ("web-2", "n-2"), ("solo-0", "n-2")]
+        let pods = homes.map { name, node in
+            let workload: WorkloadID = name == "solo-0" ? solo : .web
+            return Pod(id: PodID(namespace: "shop", name: name), uid: name, node: node, workload: workload)
+        }
+        return Cluster(nodes: [], pods: pods, workloads: [.init(id: .web, replicas: 3), .init(id: solo, replicas: 1)])
+    }
+
+    /// The pods of these nodes move to another one, but those that stay; of the limited workloads one at a time.
+    private func wave(_ nodes: [String], rounds: Int = 1, stay: WorkloadID? = nil, limit: [WorkloadID] = []) -> Wave {
+        let moves = nodes.flatMap { node in
+            cluster.pods(on: node).map { Move(pod: $0.id, from: node, to: $0.workload == stay ? node : "n-9") }
+        }
+        let budgets = limit.map { BudgetUse(budget: "\($0)", evictions: 1, allowed: 1, isDefault: true) }
+        return Wave(number: nodes[0] == "n-1" ? 1 : 2, rounds: rounds, nodes: nodes, moves: moves, budgets: budgets)
+    }
+
+    private func forecast(_ waves: Wave...) -> PlanForecast {
+        let estimates = DurationEstimates(
+            round: TimeEstimate(low: 10, high: 20),
+            service: TimeEstimate(low: 100, high: 200),
+            recovery: TimeEstimate(low: 1, high: 2),
+            serviceByNode: ["n-2": TimeEstimate(low: 300, high: 400)]
+        )
+        return PlanForecast(Plan(waves), on: cluster, estimates)
+    }
+
+    @Test func `pods that leave one at a time take a round each, and only the last one's leaving is downtime`() {
+        let effects = forecast(wave(["n-1"], rounds: 2, limit: [.web]), wave(["n-2"], limit: [.web, solo])).effects
+        #expect(effects[.web]?.down == none && effects[.web]?.moves == 3)
+        #expect(effects[.web]?.belowDesired == TimeEstimate(low: 30, high: 60))
+        #expect(effects[solo]?.down == TimeEstimate(low: 10, high: 20))
+    }
+
+    @Test func `pods that leave at once are down together, and one that waits for its node while that is away`() {
+        let effects = forecast(wave(["n-1", "n-2"], stay: solo)).effects
+        #expect(effects[.web]?.down == TimeEstimate(low: 10, high: 20))
+        #expect(effects[solo]?.down == TimeEstimate(low: 310, high: 420))
+    }
+
+    @Test func `an objective's budget is that of all its workloads, and none where maintenance is excluded`() throws {
+        func expected(_ planned: Bool, _ matches: @escaping @Sendable (WorkloadID) -> Bool) -> ExpectedBudget? {
+            let objective = Objective(availability: 0.99, window: .seconds(10_000), countsPlanned: planned)
+            let named = NamedObjective(name: "all", objective: objective, matches: matches)
+            return ExpectedBudget(named, forecast(wave(["n-2"])), in: cluster)
+        }
+        let counted = try #require(expected(true) { _ in true })
+        #expect(counted.workloads == ["shop/solo", "shop/web"] && counted.downWorkloads == ["shop/solo"])
+        #expect((counted.secondsAllowed - 200).magnitude < 1e-6)
+        #expect((counted.spentShare.low - 0.05).magnitude < 1e-9 && (counted.spentShare.high - 0.1).magnitude < 1e-9)
+        #expect(expected(false) { _ in true }?.spentShare == none)
+        #expect(expected(true) { $0.name == "nobody" } == nil)
+        #expect(expected(true) { $0 == .web }?.secondsDown == none)
+    }
+}

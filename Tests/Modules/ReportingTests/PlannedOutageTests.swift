@@ -1,0 +1,161 @@
+import Availability
+import ClusterModel
+import Reporting
+import Rollout
+import TestSupport
+import Testing
+
+/// An outage is planned where the run itself moved that workload's pods, and only there.
+struct PlannedOutageTests {
+    /// Episodes of one workload, one after another, each over before the next begins.
+    private func episodes(_ random: inout SplitMix) -> [(start: Double, length: Double, isMoved: Bool)] {
+        var time = 60.0
+        return (0..<Int.random(in: 1...12, using: &random)).map { _ in
+            time += Double.random(in: 20...900, using: &random).rounded()
+            let length = Double.random(in: 1...300, using: &random).rounded()
+            defer { time += length }
+            return (time, length, Bool.random(using: &random))
+        }
+    }
+
+    @Test func `whatever else fails amid a campaign, planned and unplanned downtime are told apart`() throws {
+        for seed in 0..<UInt64(Thoroughness.cases(300, of: 1000)) {
+            var random = SplitMix(seed: seed)
+            // Some node is out of service all the time.
+            var story = Story([1: .cordon])
+            var downtime: [WorkloadID: [Double]] = [:]
+            for id in [WorkloadID.database, .web] {
+                story.workload(id, of: 1, [0: 1])
+                for (index, (start, length, isMoved)) in episodes(&random).enumerated() {
+                    let (pod, uid) = (id == .web ? "web-5d8f7c9b4-\(index)" : "db-0", "\(id.name)-\(index)")
+                    if isMoved {
+                        let gone = start + Double.random(in: 0...length, using: &random)
+                        story.add([start - 0.1: .eviction(of: pod, uid: uid), gone: .end(of: pod, uid: uid)])
+                    }
+                    story.workload(id, of: 1, [start: 0, start + length: 1])
+                    downtime[id, default: [0, 0]][isMoved ? 0 : 1] += length
+                }
+            }
+            story.events.sort { $0.at < $1.at }
+            let report = PeriodReport([story])
+            for (id, expected) in downtime {
+                let found = try #require(report.workload(id)).figures.plannedAndNot
+                #expect(zip(found, expected).allSatisfy { abs($0 - $1) < 0.01 }, "seed \(seed), \(id): \(found)")
+            }
+        }
+    }
+
+    @Test(arguments: [
+        (Event?.some(.eviction(of: "db-0")), true), (.end(of: "db-0"), true), (nil, true),
+        (.refusal(of: "db-0"), false),
+    ])
+    func `an outage counts from the request for the eviction, unless that was refused`(
+        answer: Event?,
+        isPlanned: Bool
+    ) throws {
+        var story = Story([1: .cordon])
+        let pod = PodID(namespace: "shop", name: "db-0")
+        story.evictionRequests = [EvictionRequest(node: "w-1", pod: pod, uid: "db-0", at: Story.at(10))]
+        if let answer { story.add([40: answer]) }
+        story.workload(.database, of: 1, [0: 1, 11: 0, 23: 1, 300: 0, 307: 1])
+        let workload = try #require(PeriodReport([story]).workload(.database))
+        #expect(workload.figures.plannedAndNot == (isPlanned ? [12, 7] : [0, 19]))
+        #expect(workload.outages.compactMap(\.cause?.node) == (isPlanned ? ["w-1"] : []))
+    }
+
+    // MARK: How long a run counts as the cause
+
+    /// Seconds down, planned and not, where the run moves `db-0` in second 2.
+    private func down(
+        _ steps: (Double, Int, Int)...,
+        then later: Story.Script = [4: .end(of: "db-0"), 43: .uncordon, 5000: .finished]
+    ) -> [Double]? {
+        var story = Story([1: .cordon, 2: .eviction(of: "db-0")])
+        story.add(later)
+        let report = PeriodReport([story], watch: WatchRecord([.database: .steps(steps)]))
+        return report.workload(.database)?.figures.plannedAndNot
+    }
+
+    @Test func `a workload that never had all its pods is moved once it has as many as before`() {
+        #expect(down((-50_000, 2, 3), (2, 1, 3), (30, 2, 3), (300, 0, 3), (360, 2, 3)) == [0, 60])
+    }
+
+    @Test func `a move ends with the new pod, also if the old one takes long to end`() {
+        let later: Story.Script = [800: .end(of: "db-0"), 900: .uncordon, 901: .finished]
+        #expect(down((-50_000, 1, 1), (3, 0, 1), (20, 1, 1), (100, 0, 1), (700, 1, 1), then: later) == [17, 600])
+    }
+
+    @Test func `a workload that was down before is down because of the eviction only if it came back in between`() {
+        #expect(down((-50_000, 1, 1), (-10, 0, 1), (1, 1, 1), (3, 0, 1), (20, 1, 1)) == [17, 11])
+        #expect(down((-50_000, 1, 1), (-10, 0, 1), (20, 1, 1)) == [0, 30])
+    }
+
+    /// The pod finds no place, so that the workload has fewer than before for hours.
+    @Test func `15 minutes after a node is back, an outage is no longer planned`() {
+        #expect(down((-50_000, 3, 3), (2, 2, 3), (850, 0, 3), (910, 2, 3)) == [60, 0])
+        #expect(down((-50_000, 3, 3), (2, 2, 3), (950, 0, 3), (1010, 2, 3)) == [0, 60])
+    }
+
+    @Test func `while a run is halted, it works on no node`() {
+        let later: Story.Script = [4: .end(of: "db-0"), 20: .halt, 4000: .resumed, 4010: .uncordon, 4011: .finished]
+        #expect(down((-50_000, 3, 3), (2, 2, 3), (2000, 0, 3), (2060, 2, 3), then: later) == [0, 60])
+    }
+
+    // MARK: Runs write down which pods they move, and not whose they are
+
+    private static let long = String(repeating: "a", count: 58)
+    private static let moves: [([String], String, String?)] = [
+        (["Deployment shop/db", "StatefulSet shop/db"], "db-0", "StatefulSet shop/db"),
+        (["Deployment shop/db", "StatefulSet shop/db"], "db-5d8f7c9b4-x2vkq", "Deployment shop/db"),
+        (["Deployment shop/db", "ReplicaSet shop/db"], "db-x2vkq", "ReplicaSet shop/db"),
+        (["Deployment shop/db", "StatefulSet shop/db-1"], "db-1-0", "StatefulSet shop/db-1"),
+        (["ReplicaSet shop/db", "Rollout shop/db"], "db-5d8f7c9b4-x2vkq", "Rollout shop/db"),
+        (["DeploymentConfig shop/db", "ReplicaSet shop/db"], "db-x2vkq", "ReplicaSet shop/db"),
+        // Both name their pods so, and both have some.
+        (["Deployment shop/db", "Rollout shop/db"], "db-5d8f7c9b4-x2vkq", nil),
+        // Kubernetes cuts names of pods.
+        (["Deployment shop/\(long)", "Deployment shop/db"], "\(long)x2k4q", "Deployment shop/\(long)"),
+        (["Deployment shop/\(long)-api", "Deployment shop/db"], "\(long)x2k4q", "Deployment shop/\(long)-api"),
+        (["Deployment shop/\(long)-api", "Deployment shop/\(long)-web"], "\(long)x2k4q", nil),
+    ]
+
+    /// - Parameter workloads: are down for ten seconds after the eviction.
+    private func report(moving pod: String, _ workloads: [String]) -> PeriodReport {
+        // A Deployment without pods, as one is that only lends its template to a Rollout.
+        var watch = WatchRecord([.web: .steps((-50_000, 0, 0))])
+        for id in workloads.compactMap({ WorkloadID($0) }) {
+            watch.workloads[id] = .steps((-50_000, 1, 1), (2, 0, 1), (12, 1, 1))
+        }
+        return PeriodReport(
+            [Story([0: .cordon, 1: .eviction(of: pod), 3: .end(of: pod), 20: .finished])],
+            watch: watch
+        )
+    }
+
+    @Test(arguments: moves)
+    func `a move of a pod belongs to the workload with such pod names`(all: [String], pod: String, owner: String?) {
+        let workloads = report(moving: pod, all).workloads
+        let moved = workloads.filter { $0.figures.secondsDownPlanned == 10 }.map { "\($0.kind) \($0.workload)" }
+        #expect(workloads.count == 2 && moved == [owner].compactMap(\.self))
+    }
+
+    @Test func `a move of a Rollout's pod is not taken for one of the Deployment that only lends its template`() {
+        let workloads = report(moving: "web-5d8f7c9b4-x2vkq", ["Rollout shop/web"]).workloads
+        #expect(workloads.first { $0.kind == "Rollout" }?.figures.plannedAndNot == [10, 0])
+    }
+
+    @Test(arguments: [
+        ("nginx-proxy", 0.0), ("kube-proxy", 0), ("kube-apiserver-proxy", 0), ("kube-apiserver", 30), ("etcd", 30),
+    ])
+    func `an outage of the API is planned only while a node of it or etcd is out`(name: String, planned: Double) {
+        let pod = PodID(namespace: "kube-system", name: "\(name)-w-1")
+        var story = Story([0: .measured(node: "w-1", fitness: NodeFitness(staticPods: [pod]))])
+        story.service(from: 1)
+        story.add([50: .finished])
+        let id = ProbeID(workload: "kube-system/control-plane", name: "API", source: "api", interval: .seconds(5))
+        let down = ProbeSpan(start: Story.at(5), end: Story.at(35), isUp: false, lead: .zero)
+        let probe = ProbeRecord(id, sources: [[.up(0, 5), down, .up(35, 60)]])
+        let report = PeriodReport([story], probes: [probe], now: 60)
+        #expect(report.controlPlane?.figures.plannedAndNot == [planned, 30 - planned])
+    }
+}

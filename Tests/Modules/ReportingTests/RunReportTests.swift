@@ -1,0 +1,168 @@
+import Availability
+import ClusterModel
+import Planning
+import Reporting
+import Rollout
+import Testing
+
+struct RunReportTests {
+    /// One event each second; a run that has ended did so with the last one.
+    static let endings: [(String, [Event], Report.Run.State)] = [
+        ("nothing yet", [], .running),
+        ("finished", [.finished], .finished),
+        ("asked to stop", [.interrupted], .running),
+        ("stopped as asked", [.interrupted, .haltAsAsked], .interrupted),
+        ("asked twice", [.interrupted, .interrupted, .haltAsAsked], .interrupted),
+        ("stopped by itself", [.failure, .halt], .halted),
+        ("asked to stop when it was stopping already", [.failure, .interrupted, .halt], .halted),
+        ("a node failed while it was stopping as asked", [.interrupted, .failure, .haltAsAsked], .interrupted),
+        ("resumed", [.failure, .halt, .resumed], .running),
+        ("resumed, then finished", [.interrupted, .haltAsAsked, .resumed, .finished], .finished),
+        ("resumed, then stopped by itself", [.interrupted, .haltAsAsked, .resumed, .halt], .halted),
+    ]
+
+    @Test(arguments: endings)
+    func `a run's end is that of its last stretch`(name: String, events: [Event], state: Report.Run.State) {
+        var story = Story()
+        for (second, event) in events.enumerated() { story.add([Double(second + 1): event]) }
+        let report = story.report(now: 100)
+        let reasons: [Report.Run.State: String] = [.interrupted: "interrupted", .halted: "late"]
+        #expect(report.run.state == state && report.run.reason == reasons[state])
+        #expect(report.totals.duration == (state == .running ? 100 : Double(events.count)))
+        #expect(report.run.endedAt == (state == .running ? nil : "2025-11-24T16:00:0\(events.count).000Z"))
+    }
+
+    @Test func `evictions count pods and refusals count answers`() {
+        var story = Story([1: .refusal(of: "a"), 2: .refusal(of: "a"), 3: .eviction(of: "a"), 4: .eviction(of: "b")])
+        story.add([5: .resumed, 6: .eviction(of: "b")])
+        let report = story.report()
+        #expect(report.evictions == 2 && report.totals.evictions == 2 && report.refusals == 2)
+    }
+
+    @Test func `a clock that stands before the run's start makes no negative time`() {
+        #expect(Story().report(now: -50).totals.duration == 0)
+    }
+
+    @Test func `a run is not blamed for what was down before its first cordon`() {
+        var story = Story([2: .cordon, 100: .finished])
+        story.workload(.database, of: 1, [0: 0])
+        story.workload(.web, of: 3, [0: 3, 10: 0, 14: 3])
+        let report = story.report(now: 200)
+        #expect(report.before.workloads == ["shop/db"])
+        #expect(report.before.secondsDown == 100 && report.totals.secondsDown == 104)
+        let lines = story.text(now: 200, width: 120).split(separator: "\n")
+        #expect(lines[0].hasSuffix(" down for 4 s"), "\(lines)")
+        #expect(lines.contains { $0.contains("1 workload was down before the first cordon") })
+    }
+
+    // MARK: Nobody is told that something was done that was not
+
+    /// Of two nodes the second is skipped.
+    private func skipping(because reason: SkipReason = .cordoned(by: nil)) -> Story {
+        var story = Story(waves: [["w-1"], ["w-2"]], [0.2: .admission])
+        story.service(from: 1)
+        story.add([44: .waveEnd, 45: .skipped(node: "w-2", because: reason), 46: .finished])
+        return story
+    }
+
+    @Test func `a report names the nodes that the plan left out, and those that the run skipped`() {
+        var story = skipping()
+        story.plan.findings = [Finding(rule: .barePod, severity: .obstacle, node: "w-3", message: "x is bare", fix: "")]
+        #expect(story.report(now: 100).leftOut.map(\.node) == ["w-3", "w-2"])
+        let text = story.text(now: 100, width: 200)
+        let line = "left out: w-3 (x is bare); w-2 (was cordoned by somebody else meanwhile, and is left as it is)"
+        #expect(text.hasPrefix("Maintenance finished: 1 of 3 nodes done") && text.contains(line), "\(text)")
+    }
+
+    @Test func `a node that a resumed run has served after all is not left out`() {
+        var story = skipping()
+        #expect(LeftOut.all(of: story.plan, story.events).map(\.node) == ["w-2"])
+        story.add([60: .resumed])
+        story.service("w-2", from: 61)
+        #expect(LeftOut.all(of: story.plan, story.events).isEmpty)
+    }
+
+    @Test(arguments: [SkipReason.gone, SkipReason.isThere(at: Version(major: 1, minor: 36, patch: 2))])
+    func `a node that is gone, or was there already, is not missed`(reason: SkipReason) {
+        let story = skipping(because: reason)
+        #expect(LeftOut.all(of: story.plan, story.events).isEmpty)
+    }
+
+    @Test func `a node whose cordon a webhook refused is left out, however the refusal ends`() {
+        let story = skipping(because: .cordonDenied("a drain is running already"))
+        #expect(LeftOut.all(of: story.plan, story.events).map(\.node) == ["w-2"])
+    }
+
+    @Test(arguments: [
+        (UpgradeStep.Kind.trial, "Trial of v1.34.3 on the control plane finished"),
+        (.back, "Way back to v1.34.3 finished"),
+    ])
+    func `a trial and a rollback are named so, and keep their purpose for scripts`(
+        kind: UpgradeStep.Kind,
+        words: String
+    ) {
+        var story = Story([1: .finished])
+        let version = Version(major: 1, minor: 34, patch: 3)
+        story.plan.campaign.step = UpgradeStep(kind, from: version, to: version)
+        #expect(story.text().hasPrefix(words))
+        #expect(PeriodReport([story]).runs.map(\.purpose) == ["service"])
+    }
+
+    // MARK: A run whose process is gone
+
+    private func crashed(_ script: Story.Script) -> Story {
+        var story = Story(script)
+        story.isAtWork = false
+        return story
+    }
+
+    @Test(arguments: [(true, 5000.0), (false, 10)])
+    func `a process that was killed has seen nothing since its last entry`(isAtWork: Bool, seen: Double) {
+        var story = Story([10: .admission])
+        story.workload(.web, of: 2, [0: 1])
+        story.isAtWork = isAtWork
+        #expect(PeriodReport([story], on: .seconds(0, 5000), now: 5000).observation.secondsObserved == seen)
+    }
+
+    @Test(arguments: [(5.0, 10.0), (14, 14)])
+    func `a crashed run ends with its last entry, be it an event or a sample`(lastSample: Double, end: Double) {
+        var story = crashed([1: .cordon, 10: .drain])
+        story.workload(.web, of: 2, [lastSample: 2])
+        let report = story.report(now: 90_000)
+        #expect(report.run.state == .crashed && report.run.endedAt == Story.at(end).description)
+        #expect(report.totals.duration == end)
+        #expect(report.node()?.outOfService == 89_999, "nobody has uncordoned it")
+        #expect(story.text(now: 90_000).hasPrefix("Maintenance crashed: 0 of 1 nodes done in \(Int(end)) s,"))
+    }
+
+    /// The run's node was drained in second 10; a watcher has seen the rest of the day.
+    private func day(_ workloads: [WorkloadID: HealthTimeline], then later: Story.Script = [:]) -> PeriodReport {
+        var story = crashed([1: .cordon, 2: .eviction(of: "db-0"), 10: .drain])
+        story.add(later)
+        let node = HealthTimeline.steps((-50_000, 1, 1), (9000, 0, 1), (9060, 1, 1))
+        return PeriodReport([story], watch: WatchRecord(workloads, nodes: ["w-1": node]))
+    }
+
+    @Test func `after a crash, outages are unplanned again`() {
+        let report = day([
+            .agent: .steps((-50_000, 2, 2), (5, 0, 2), (8, 2, 2), (9000, 0, 2), (9060, 2, 2)),
+            // The pod that was moved finds no place for hours, so the workload is not whole before it fails again.
+            .database: .steps((-50_000, 2, 2), (2, 0, 2), (6, 1, 2), (9000, 0, 2), (9060, 2, 2)),
+        ])
+        #expect(report.workload(.agent)?.figures.plannedAndNot == [3, 60])
+        #expect(report.workload(.database)?.figures.plannedAndNot == [4, 60])
+        #expect(report.node()?.secondsOutOfService == 43_199 && report.node()?.figures.secondsDownUnplanned == 60)
+        #expect(report.runs.map(\.state) == [.crashed] && report.runs.map(\.seconds) == [10])
+    }
+
+    @Test func `a run that was resumed after its crash had the node in maintenance all the while`() {
+        let agent = HealthTimeline.steps((-50_000, 2, 2), (9000, 0, 2), (9060, 2, 2))
+        let report = day([.agent: agent], then: [9500: .resumed, 9600: .uncordon, 9600: .finished])
+        #expect(report.workload(.agent)?.figures.secondsDownPlanned == 60)
+        #expect(report.node()?.secondsOutOfService == 9599 && report.runs.map(\.state) == [.finished])
+    }
+
+    @Test func `a run that crashed before its first entry is listed`() {
+        #expect(PeriodReport([crashed([:])]).runs.map(\.seconds) == [0])
+    }
+}

@@ -1,0 +1,125 @@
+import Availability
+import ClusterModel
+import Reporting
+import Rollout
+import Testing
+
+struct WorkloadReportTests {
+    /// Of a run that has seen this of the only pod of `web`.
+    private func story(_ script: Story.Script, web health: Story.Health) -> Story {
+        var story = Story(script)
+        story.workload(.web, of: 1, health)
+        return story
+    }
+
+    private func web(_ story: Story) throws -> Report.Workload { try #require(story.report().workload(.web)) }
+
+    @Test func `down is no healthy pod though some are wanted`() throws {
+        let story = story([60: .finished], web: [0: 1, 10: 0, 14.5: 1, 30: 0, 31.5: 1])
+        let (report, web) = (story.report(), try web(story))
+        #expect(web.secondsDown == 6 && web.outages == 2 && report.mttr == 3 && report.totals.secondsDown == 6)
+        #expect(!web.hasBudget && web.secondsBelowBudget == 0 && web.budgets.isEmpty)
+    }
+
+    @Test func `a workload that wants nothing is never down`() throws {
+        var story = Story()
+        story.workload(.web, of: 0, [0: 0])
+        #expect(try web(story).secondsDown == 0 && story.report().mttr == nil)
+    }
+
+    @Test func `an outage that has not ended counts up to the run's end, and is named`() throws {
+        let story = story([20: .halt], web: [0: 0])
+        #expect(try web(story).secondsDown == 20 && web(story).stillDown && story.report().mttr == nil)
+        #expect(story.text().contains("\nstill down when last seen: shop/web\n"))
+    }
+
+    @Test func `what is felt most comes first, then the names`() {
+        var story = Story([10: .finished])
+        for name in ["c", "a", "b", "e", "d"] {
+            story.workload(.deployment(name, in: "x"), of: 1, [0: name == "d" ? 0 : 1])
+        }
+        story.budget(.web, over: [.deployment("e", in: "x")], of: 2, [0: 1])
+        #expect(story.report().workloads.map(\.workload) == ["x/d", "x/e", "x/a", "x/b", "x/c"])
+    }
+
+    // MARK: Budgets
+
+    @Test func `below budget is the union over the workload's budgets`() throws {
+        var story = Story([60: .finished])
+        story.workload(.web, of: 3, [0: 3, 15: 3])
+        story.workload(.database, of: 1, [0: 1])
+        story.budget(.web, over: [.web], of: 2, [0: 2, 10: 1, 20: 2])
+        story.budget(BudgetID(namespace: "shop", name: "all"), over: [.database, .web], of: 4, [0: 4, 15: 3, 30: 4])
+        let (report, web) = (story.report(), try web(story))
+        #expect(web.secondsBelowBudget == 20 && web.budgets == ["shop/all", "shop/web"] && web.hasBudget)
+        let database = try #require(report.workload(.database))
+        #expect(database.secondsBelowBudget == 15 && database.budgets == ["shop/all"])
+        #expect(report.totals.secondsBelowBudget == 35)
+    }
+
+    @Test func `a budget counts for its workload while no pod of it is left`() throws {
+        var story = story([:], web: [0: 1])
+        for (second, healthy, wanted) in [(0.0, 1, 1), (10, 0, 1), (14, 1, 1), (50, 0, 1), (52, 0, 0)] {
+            story.budget(.web, over: healthy == 0 ? [] : [.web], of: wanted, [second: healthy])
+        }
+        #expect(try web(story).secondsBelowBudget == 6)
+    }
+
+    @Test func `a workload without a number of replicas counts by its budget`() throws {
+        var story = Story([9: .finished])
+        story.budget(.web, over: [.agent], of: 2, [0: 2, 5: 1])
+        let workload = try #require(story.report().workload(.agent))
+        #expect(workload.secondsBelowBudget == 4 && workload.secondsDown == 0 && workload.outages == 0)
+    }
+
+    // MARK: Time that nobody looked at
+
+    /// Seconds down, seconds unobserved, and outages.
+    private func sums(_ script: Story.Script, web health: Story.Health) throws -> [Double] {
+        let web = try web(story(script, web: health))
+        return [web.secondsDown, web.secondsUnobserved, Double(web.outages)]
+    }
+
+    @Test func `time that nobody looked at is neither up nor down`() throws {
+        #expect(try sums([60: .finished], web: [5: 0, 10: nil, 40: 1]) == [5, 30, 1])
+    }
+
+    @Test func `between a halt and its resumption nobody looks`() throws {
+        #expect(try sums([10: .halt, 100: .resumed, 110: .finished], web: [0: 0, 101: 1]) == [10, 91, 1])
+        #expect(Story([10: .halt, 100: .resumed, 110: .finished]).report().totals.duration == 110)
+        #expect(try sums([10: .halt, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
+        // Who has started the process that goes on is written down before anything else.
+        let kim = Event.takenUp(by: RunHand(who: "kim@bastion", process: 7, release: "1", plan: "", steps: []))
+        #expect(try sums([10: .halt, 500: kim, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
+    }
+
+    @Test func `after a kill nobody has looked since the last entry`() throws {
+        #expect(try sums([10: .cordon, 50: .resumed, 60: .finished], web: [0: 1, 12: 0, 52: 0, 55: 1]) == [3, 40, 1])
+    }
+
+    @Test func `a thing that is not looked at again after a resumption stays unobserved`() throws {
+        #expect(try sums([10: .interrupted, 20: .resumed, 60: .finished], web: [0: 1]) == [0, 50, 0])
+    }
+
+    @Test func `what the machine saw that had the run before is not known here, and the report says so`() throws {
+        var story = story([1: .admission, 2: .cordon, 50: .resumed, 60: .finished], web: [52: 1])
+        story.workload(.database, of: 1, [55: 1])
+        #expect(try web(story).secondsUnobserved == 52)
+        #expect(story.report().workload(.database)?.secondsUnobserved == 0, "it is new")
+        #expect(story.text().contains("2 workloads stayed healthy; for up to 52 s nobody looked\n"))
+        #expect(PeriodReport([story], on: .seconds(0, 60), now: 100).workload(.web)?.figures.secondsUnobserved == 52)
+    }
+
+    @Test func `what a watcher saw while the run had no process counts, as in the report on a period`() throws {
+        var story = Story([10: .cordon, 50: .resumed, 60: .finished])
+        story.workload(.database, of: 1, [0: 1, 52: 1])
+        let watch = WatchRecord([
+            .database: .steps((-100, 1, 1), (20, 0, 1), (28, 1, 1)), .web: .steps((-100, 2, 2), (-50, 0, 0)),
+        ]).seen(in: .seconds(-100, 60))
+        let database = try #require(story.report(watch: watch).workload(.database))
+        #expect(database.secondsDown == 8 && database.outages == 1 && database.secondsUnobserved == 0)
+        #expect(story.report(watch: watch).workload(.web) == nil, "it was gone before the run")
+        let period = PeriodReport([story], watch: watch, on: .seconds(0, 60), now: 100)
+        #expect(period.workload(.database)?.figures.secondsDown == 8)
+    }
+}

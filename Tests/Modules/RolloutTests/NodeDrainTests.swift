@@ -1,0 +1,156 @@
+import ClusterModel
+import Rollout
+import Testing
+
+/// In which order pods leave, when a node counts as drained, and when it never will be.
+struct NodeDrainTests {
+    /// `p` has left the node `a`, which leaves for good, and `r` runs in its place.
+    ///
+    /// - Parameter lead: how far the run's time is ahead of the clock.
+    private func emptied(ahead lead: Duration = .zero, _ change: (inout Machine) -> Void) -> Machine {
+        var machine = Machine(pods: .web(on: "a", "b")) { outline in
+            outline.returnsNodes = false
+            outline = outline.ahead(by: lead)
+        }.begun([.cordoned(node: "a"), .evicted("p")], change)
+        machine.pods[0] = .named("r", on: "c") { $0.readySince = Machine.start + (.zero - lead) }
+        machine.look()
+        machine.record(.gone("p"))
+        return machine
+    }
+
+    /// Also where the clock was set back by ten minutes since the run began.
+    @Test(arguments: [Duration.zero, .seconds(600)])
+    func `a node that leaves for good is drained once its pods run elsewhere for as long as they ask`(lead: Duration) {
+        var machine = emptied(ahead: lead) { $0.workloads[0].minReadySeconds = 30 }
+        #expect(machine.look(after: .seconds(29)).isEmpty)
+        #expect(machine.look(after: .seconds(1)) == [.record(.drained(node: "a"))])
+    }
+
+    @Test func `a machine keeps no volume that nothing on it uses`() {
+        var machine = emptied { $0.nodes[0].attachedVolumes = 1 }
+        #expect(machine.look().isEmpty)
+        machine.nodes[0].attachedVolumes = 0
+        #expect(machine.look() == [.record(.drained(node: "a"))])
+    }
+
+    @Test func `pods that wait for their own node do not keep it from being served`() {
+        var machine = Machine(pods: .web(on: "a", "b"))
+        machine.look()
+        machine.admit(1, waiting: 1)
+        machine.record(.cordoned(node: "a"), .evicted("p"))
+        machine.pods[0] = .named("r", on: nil)
+        machine.look()
+        #expect(machine.record(.gone("p")) == [.record(.drained(node: "a"))])
+        machine.record(.served())
+        #expect(machine.look().isEmpty, "the wave is not over before they run again")
+        machine.pods[0] = .named("r", on: "a")
+        #expect(machine.look() == [.record(.waveFinished(wave: 1))])
+    }
+
+    @Test func `a node goes back where its budget waits for a pod that has no other place`() {
+        var machine = Machine(pods: .web(on: "a", "b")).begun([.cordoned(node: "a")])
+        machine.record(.refused("p", until: machine.now + .seconds(3600)))
+        machine.pods[1] = .named("q", on: nil)
+        #expect(machine.look().isEmpty)
+        #expect(machine.look(after: .seconds(59)).isEmpty, "others may still make room")
+        #expect(machine.look(after: .seconds(1)) == [.uncordon(node: "a")])
+    }
+
+    @Test func `a pod that does not end in its own time is named before the node's time is over`() {
+        var machine = Machine(pods: .web(on: "a", "b")) { $0.deadlines.pod = .seconds(300) }.begun()
+        machine.record(.cordoned(node: "a"), .evicted("p"))
+        machine.pods[0].terminating = true
+        #expect(machine.look(after: .seconds(300)).isEmpty)
+        let reason = "shop/p is still there 5 min after it was told to go"
+        #expect(machine.look(after: .seconds(1)) == [.record(.failed(.draining, reason))])
+    }
+
+    @Test(arguments: [("Job", [], true), ("Job", ["data"], false), ("StatefulSet", [], false)])
+    func `an evicted pod that has ended and stays counts as gone only if it is a Job's, and has no volume`(
+        kind: String,
+        claims: [String],
+        isGone: Bool
+    ) {
+        let pod = Pod.named("p", on: "a", of: .shop(kind, "web-1")) { $0.claims = claims }
+        var machine = Machine(pods: [pod]).begun([.cordoned(node: "a"), .evicted("p")])
+        machine.pods[0].terminating = true
+        #expect(machine.look().isEmpty)
+        (machine.pods[0].phase, machine.pods[0].ready) = (.failed, false)
+        #expect(machine.look() == (isGone ? [.record(.gone("p"))] : []))
+        if isGone { #expect(machine.record(.gone("p")) == [.record(.drained(node: "a"))]) }
+    }
+
+    @Test func `a node that cannot be emptied is given back, and the others are served`() {
+        var machine = Machine([["a"], ["b"]], pods: .web(on: "b", "c")).begun([.cordoned(node: "a")])
+        #expect(machine.record(.failed(.draining, "shop/db-0 is still there")) == [.uncordon(node: "a")])
+        #expect(machine.record(.uncordoned(node: "a")) == [.record(.waveFinished(wave: 1))])
+        #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
+    }
+
+    @Test func `of a StatefulSet the last pod leaves first`() {
+        let owner = OwnerReference(kind: "StatefulSet", name: "db")
+        let pods: [Pod] = ["db-0", "db-2", "db-10"].map { name in .named(name, on: "a") { $0.owner = owner } }
+        var machine = Machine(pods: pods).begun { $0.workloads[0].replicas = 3 }
+        #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "db-10")])
+    }
+
+    // MARK: Pods that the scheduler may place on a cordoned node
+
+    /// - Parameter age: how long before the start it became Ready; negative for after it.
+    private func tolerant(_ name: String, ready: Bool = true, age: Int? = nil) -> Pod {
+        .named(name, on: "a", ready: ready) { pod in
+            pod.tolerations = [Toleration(key: nil, exists: true)]
+            pod.readySince = age.map { Machine.start + .seconds(-$0) }
+        }
+    }
+
+    @Test func `a pod that comes back to its cordoned node is evicted once, and then goes down with it`() {
+        var machine = Machine(pods: [tolerant("p"), .named("q", on: "b")]).begun()
+        #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
+        machine.record(.evicted("p"))
+        machine.pods[0] = tolerant("p2")
+        #expect(machine.look() == [.record(.gone("p"))])
+        #expect(machine.record(.gone("p")) == [.record(.drained(node: "a"))])
+    }
+
+    /// A process that takes up a run knows its journal, and looks at the cluster for the first time. `web-p` was
+    /// evicted, and `new` has taken its place on the node; `web-old` was always there.
+    private func resumed(_ new: Pod, _ events: Event...) -> Machine {
+        var machine = Machine(pods: [new, tolerant("web-old", age: 600)])
+        machine.admit(1)
+        machine.record(.cordoned(node: "a"), .evicted("web-p"), .gone("web-p"))
+        machine.record(events + [.resumed])
+        machine.look(after: .seconds(60))
+        return machine
+    }
+
+    @Test(arguments: [true, false])
+    func `a pod that came back to its cordoned node is not evicted again after a resume`(isReady: Bool) {
+        let machine = resumed(tolerant("web-new", ready: isReady, age: isReady ? -20 : nil))
+        #expect(machine.rollout.podsToLeave("a") == 1, "the one that was always there still has to leave")
+    }
+
+    @Test func `a pod that came once its node had been given back is evicted as any other`() {
+        var machine = resumed(tolerant("web-new", age: -20), .uncordoned(node: "a"))
+        machine.admit(1)
+        machine.record(.cordoned(node: "a"))
+        #expect(machine.rollout.podsToLeave("a") == 2)
+    }
+
+    @Test func `a pod goes down with its node when its budget lets it, and then no other one goes`() {
+        var machine = Machine([["a", "b"]], pods: [tolerant("p"), .named("q", on: "b"), .named("r", on: "b")])
+            .begun([.cordoned(node: "a"), .cordoned(node: "b"), .evicted("p")]) { $0.workloads[0].replicas = 3 }
+        let last = Effect.eviction(of: "r", from: "b")
+        machine.pods[0] = tolerant("p2")
+        #expect(machine.look().contains(.eviction(of: "q", from: "b")))
+        #expect(machine.record(.gone("p")).isEmpty, "another one is on its way")
+        machine.record(.evicted("q", from: "b"))
+        machine.pods[1] = .named("q2", on: "c")
+        #expect(machine.look().contains(.record(.drained(node: "a"))))
+        #expect(!machine.record(.gone("q", from: "b")).contains(last))
+        // The cluster still shows it healthy.
+        #expect(!machine.record(.drained(node: "a")).contains(last))
+        #expect(!machine.record(.patched(), .verified(node: "a")).contains(last))
+        #expect(machine.record(.uncordoned(node: "a")).contains(last))
+    }
+}

@@ -1,0 +1,59 @@
+import Foundation
+import Rollout
+import Testing
+
+@testable import Storage
+
+/// Journals on a small file system of their own that others fill up. Mounting needs root.
+@Suite(.enabled(if: geteuid() == 0)) struct DiskReserveTests {
+    private let site = Site()
+
+    @Test func `on a full disk a run's last words still fit, and the journal says that room is short`() async throws {
+        try await withFullDisk { journal in
+            for number in 1...500 { try await journal.record(.halted(reason: "\(number)")) }
+            #expect(journal.isShortOfRoom)
+            try journal.close()
+            #expect(try await site.open().events().count == 500)
+        }
+    }
+
+    @Test func `the reserve is made again once there is room`() async throws {
+        try await withFullDisk { journal in
+            for _ in 1...50 { try await journal.record(.resumed) }
+            #expect(journal.isShortOfRoom)
+            try FileManager.default.removeItem(atPath: site.folder + "/others")
+            try await journal.record(.resumed)
+            #expect(!journal.isShortOfRoom)
+        }
+    }
+
+    @Test func `a journal opens on a disk that has filled up meanwhile`() async throws {
+        try await withFullDisk(closesBefore: true) { _ in
+            let next = try site.open()
+            try await next.record(.resumed)
+            #expect(try await next.events() == [.resumed])
+            #expect(next.isShortOfRoom)
+        }
+    }
+
+    /// A run begins, and then somebody else's file takes all the room there is.
+    private func withFullDisk(closesBefore: Bool = false, _ body: (SQLiteJournal) async throws -> Void) async throws {
+        // A container's root may lack the right to mount: then there is nothing to test.
+        guard try run("/bin/mount", ["-t", "tmpfs", "-o", "size=4m", "tmpfs", site.folder]) else { return }
+        defer { #expect((try? run("/bin/umount", ["-l", site.folder])) == true) }
+        let journal = try await site.begun()
+        #expect(!journal.isShortOfRoom)
+        if closesBefore { try journal.close() }
+        try Data().write(to: URL(filePath: site.folder + "/others"))
+        let file = try #require(FileHandle(forWritingAtPath: site.folder + "/others"))
+        while (try? file.write(contentsOf: Data(repeating: 1, count: 4096))) != nil {}
+        try file.close()
+        try await body(journal)
+    }
+
+    private func run(_ program: String, _ arguments: [String]) throws -> Bool {
+        let process = try Process.run(URL(filePath: program), arguments: arguments)
+        process.waitUntilExit()
+        return process.terminationStatus == 0
+    }
+}

@@ -1,0 +1,138 @@
+package import BackendAPI
+import ClusterModel
+import Testing
+
+/// What a run relies on in every backend. The tests of each hold it against their own server.
+package enum BackendContract: CaseIterable, Sendable, CustomTestStringConvertible {
+    case cordon
+    case missingNode
+    case oneAtATime
+    case brokenLock
+    case takeOver
+    case following
+
+    /// Two clients of one cluster, which nobody has locked.
+    package struct Site {
+        fileprivate let one: any Backend
+        fileprivate let other: any Backend
+        fileprivate let node: String
+        fileprivate let time: LeapTime
+
+        /// - Parameters:
+        ///   - node: one that is in service.
+        ///   - time: the clock of both clients.
+        package init(_ one: any Backend, _ other: any Backend, node: String, time: LeapTime) {
+            (self.one, self.other, self.node, self.time) = (one, other, node, time)
+        }
+    }
+
+    package var testDescription: String {
+        switch self {
+        case .cordon: "a cordon names its owner, and only that one takes it away"
+        case .missingNode: "a node that is gone is no failure"
+        case .oneAtATime: "one run at a time has the cluster"
+        case .brokenLock: "a run whose lock was broken changes nothing more"
+        case .takeOver: "a run that was taken over changes nothing more, and says by whom"
+        case .following: "who follows the cluster gets a snapshot, and then what changes"
+        }
+    }
+
+    package func hold(at site: Site) async throws {
+        switch self {
+        case .cordon: try await site.cordon()
+        case .missingNode: try await site.missingNode()
+        case .oneAtATime: try await site.oneAtATime()
+        case .brokenLock: try await site.lose(to: "")
+        case .takeOver: try await site.lose(to: "run-2")
+        case .following: try await site.following()
+        }
+    }
+}
+
+extension BackendContract.Site {
+    /// With characters that not every store takes as they are.
+    private static let holder = "run-1 (kim@desk)"
+
+    fileprivate func cordon() async throws {
+        #expect(try await one.cordon(node: node, owner: "run-1") == .cordoned)
+        #expect(try await other.cordon(node: node, owner: "run-1") == .alreadyOurs)
+        #expect(try await other.cordon(node: node, owner: "run-2") == .foreign(owner: "run-1"))
+        for stranger in ["run-2", nil] {
+            #expect(try await other.uncordon(node: node, cordonedBy: stranger) == .foreign(owner: "run-1"))
+        }
+        let closed = try await other.readNode(node)
+        #expect(closed?.unschedulable == true && closed?.cordonOwner == "run-1")
+        #expect(try await one.uncordon(node: node, owner: "run-1") == .uncordoned)
+        try await one.settle()
+        let open = try await other.readNode(node)
+        #expect(open?.unschedulable == false && open?.cordonOwner == nil)
+        #expect(try await one.uncordon(node: node, owner: "run-1") == .nothingToDo)
+    }
+
+    fileprivate func missingNode() async throws {
+        try await one.mark(node: "nosuch", owner: "run-1")
+        try await one.unmark(node: "nosuch")
+        #expect(try await one.readNode("nosuch") == nil)
+        #expect(try await one.cordon(node: "nosuch", owner: "run-1") == .gone)
+        #expect(try await one.uncordon(node: "nosuch", owner: "run-1") == .nothingToDo)
+    }
+
+    fileprivate func oneAtATime() async throws {
+        #expect(try await refusal(of: Self.holder, by: one) == nil)
+        let since = try #require(try await other.leaseTaken())
+        try await pass()
+        #expect(try await refusal(of: Self.holder, by: one) == nil)
+        #expect(try await other.leaseTaken() == since, "a renewal is no new lease")
+        #expect(try await refusal(of: "run-2", by: other) == Self.holder)
+        #expect(try await other.breakLock(of: "run-9") == Self.holder)
+        try await other.releaseLease(holder: "run-2")
+        #expect(try await other.lock()?.holder == Self.holder)
+        try await one.releaseLease(holder: Self.holder)
+        #expect(try await other.lock() == nil)
+        #expect(try await refusal(of: "run-2", by: other) == nil)
+        #expect(try #require(try await one.leaseTaken()) > since)
+        try await other.releaseLease(holder: "run-2")
+    }
+
+    /// - Parameter next: who takes the lease after it was broken; empty for nobody.
+    fileprivate func lose(to next: String) async throws {
+        #expect(try await refusal(of: Self.holder, by: one) == nil)
+        #expect(try await other.breakLock(ofWhoIsCalled: "run-1") == nil)
+        if !next.isEmpty { #expect(try await refusal(of: next, by: other) == nil) }
+        try await pass()
+        await #expect(throws: ControlError.fenced(by: next)) { try await one.cordon(node: node, owner: "run-1") }
+        #expect(try await other.readNode(node)?.unschedulable == false)
+        if !next.isEmpty { try await other.releaseLease(holder: next) }
+        // Though it is free by now.
+        for _ in 1...2 { #expect(try await refusal(of: Self.holder, by: one) == next) }
+        #expect(try await other.lock() == nil)
+    }
+
+    fileprivate func following() async throws {
+        var known: Cluster?
+        for try await observation in one.observe() {
+            switch observation {
+            case .snapshot(let cluster):
+                try #require(known == nil && cluster.node(node)?.unschedulable == false)
+                known = cluster
+                #expect(try await other.cordon(node: node, owner: "run-1") == .cordoned)
+            case .change(let change): known?.apply(change)
+            case .relisted(let changes): for change in changes { known?.apply(change) }
+            case .interrupted, .answered: break
+            }
+            if known?.node(node)?.unschedulable == true { break }
+        }
+        #expect(known?.node(node)?.cordonOwner == "run-1")
+    }
+
+    /// - Returns: who has the lease in place of `holder`; nil where it has got it.
+    private func refusal(of holder: String, by backend: any Backend) async throws -> String? {
+        let outcome = try await backend.acquireLease(holder: holder, duration: .seconds(600))
+        return if case .heldBy(let other, _) = outcome { other } else { nil }
+    }
+
+    /// Longer than any backend relies on its last look at the lease.
+    private func pass() async throws {
+        for _ in 1...6 { try await time.sleep(until: time.now + .seconds(1)) }
+    }
+}
