@@ -160,6 +160,18 @@ struct PodCheckTests {
         #expect(machine.look() == [.step(0, on: "b")])
     }
 
+    @Test(arguments: [true, false])
+    func `evictions wait until the scheduler can use the returned node, but not for ever`(losesTaint: Bool) {
+        var machine = maintained()
+        machine.replay([Self.noProbe, .verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1)])
+        machine.nodes[0].taints = [Taint(key: Taint.unschedulableKey, effect: .noSchedule)]
+        let health = WorkloadHealth(workload: Machine.web, healthy: 2)
+        machine.replay([.waveAdmitted(wave: 2, healthy: [health]), .cordoned(node: "b")])
+        #expect(machine.look().isEmpty)
+        if losesTaint { machine.nodes[0].taints = [] }
+        #expect(machine.look(after: .seconds(losesTaint ? 1 : 30)) == [.eviction(of: "p", from: "b")])
+    }
+
     @Test func `a pod in the host network proves nothing`() {
         var machine = withHangingPod()
         machine.pods.append(.named("agent", on: "a", of: Self.solo) { $0.isInHostNetwork = true })

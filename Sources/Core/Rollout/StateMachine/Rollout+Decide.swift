@@ -48,7 +48,7 @@ extension Rollout {
         if isShutByWindow { return pause(wave, view) + [wakeUp(for: wave)] }
         var look: WaveLook? = WaveLook(view)
         look?.isShut = wave.nodes.allSatisfy { (nodes[$0]?.isCordoned ?? false) || isThrough($0) }
-        look?.blocksEvictions = evictionBlock != nil
+        look?.blocksEvictions = evictionBlock != nil || !reopeningDeadlines(view).isEmpty
         look?.isFirstPodExpected = isFirstPodExpected(view)
         let effects = wave.nodes.flatMap { turn(of: $0, on: .goOn, &look) }
         return effects + (effects.isEmpty ? makeWay(in: wave, view) : []) + [wakeUp(for: wave)]

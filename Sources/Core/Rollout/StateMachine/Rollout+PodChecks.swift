@@ -112,6 +112,21 @@ extension Rollout {
         return now < podChecks.lastEviction + Self.schedulingTimeout && hasUnscheduledReplacements(view)
     }
 
+    /// Returns until when evictions wait for each unproven node that the scheduler does not use yet.
+    ///
+    /// Kubernetes removes the taint `unschedulable` some time after the uncordon. Pods that are evicted before that go to
+    /// other nodes, and so cannot show that the node is broken.
+    func reopeningDeadlines(_ view: LiveCluster) -> [Instant] {
+        podChecks.unprovenNodes.compactMap { name in
+            guard let progress = nodes[name], [.returned, .recovered].contains(progress.phase),
+                let node = view.node(name)
+            else { return nil }
+            let isClosed = node.unschedulable ? isOwn(node) : node.taints.contains { $0.key == Taint.unschedulableKey }
+            let deadline = progress.since + Self.schedulingTimeout
+            return isClosed && now < deadline ? deadline : nil
+        }
+    }
+
     var hasUnprovenNodesInService: Bool {
         podChecks.unprovenNodes.contains { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
@@ -147,7 +162,9 @@ extension Rollout {
     /// The moments at which a check changes what the run may do.
     var podCheckDeadlines: [Instant] {
         let probes = podChecks.probes.values.map { gaps.end(of: Self.slowProbe, since: $0.since) }
-        return probes + (hasUnprovenNodesInService ? [podChecks.lastEviction + Self.schedulingTimeout] : [])
+        let reopenings = view.map(reopeningDeadlines) ?? []
+        return probes + reopenings
+            + (hasUnprovenNodesInService ? [podChecks.lastEviction + Self.schedulingTimeout] : [])
     }
 }
 
