@@ -15,9 +15,9 @@ TIMED := SSHTests 'Processes/R' 'Processes/[S-Z]' NodeAccessTests 'Processes/[A-
 # All tests, split into parts that run in parallel. The part `-` has the remaining tests.
 PARTS := $(TIMED) 'ExecutionTests|ReportingTests' - 'ContractTests|SimulationTests' PlanningTests
 # `make test` runs a sample of the random cases, and `make thorough` runs all. Only `make soak` runs all cases of these suites.
-LONGEST := LedgerTests|PracticeWavesTests|PlannerBruteForceTests|CampaignHopTests
+LONGEST := ReportFiguresTests|FakeSchedulerPlacementTests|PlannerBruteForceTests|MultiHopUpgradeTests
 # Suites that need a browser, Prometheus, moto or tmux.
-WITH_PROGRAMS := BrowserTests|PromtoolTests|ScrapeTests|MotoTests|TerminalTests
+WITH_PROGRAMS := ReportPageBrowserTests|PromtoolTests|PrometheusScrapeTests|ECSMotoServerTests|TerminalTests
 # Unlike `swift test`, this script fails if a pattern matches no test.
 RUN_TESTS := $(CURDIR)/scripts/run-tests.sh
 SOURCES := Package.swift Sources Tests Benchmarks
@@ -90,9 +90,9 @@ conformance: setup ## Run many random cases, and test against real Kubernetes co
 	swift build --build-tests
 	for version in $(KUBERNETES); do \
 	  lab="Tests/Lab/control-plane.sh run --kubernetes $$version"; \
-	  timeout 600 $$lab --nodes 8 -- $(RUN_TESTS) --filter ContractTests --skip "LedgerTests|VirtualCampaignTests" && \
+	  timeout 600 $$lab --nodes 8 -- $(RUN_TESTS) --filter ContractTests --skip "ReportFiguresTests|VirtualTimeRunTests" && \
 	  timeout 1800 $$lab --nodes 8 --workloads Tests/Lab/workloads.json -- $(RUN_TESTS) --filter ConformanceTests && \
-	  timeout 300 $$lab --nodes 4 --members 3 -- $(RUN_TESTS) --filter Conformance/QuorumTests && \
+	  timeout 300 $$lab --nodes 4 --members 3 -- $(RUN_TESTS) --filter Conformance/ControlPlaneQuorumTests && \
 	  { [ "$$(id -u)" != 0 ] || \
 	    timeout 400 $$lab --nodes 4 -- $(CURDIR)/Tests/Lab/closed-site.sh $(CURDIR)/.build/debug/evenkeel; } || exit; \
 	done
@@ -119,7 +119,7 @@ smoke: setup ## Run the demo, and maintain a real Kubernetes control plane and r
 	    $(CURDIR)/Tests/Lab/compose-campaign.sh $(CURDIR)/.build/debug/evenkeel 3; \
 	fi; } & \
 	timeout 900 Tests/Lab/control-plane.sh run --nodes 8 --workloads Tests/Lab/workloads.json -- \
-	  $(RUN_TESTS) --filter "Conformance/CampaignTests|Conformance/KillTests|Conformance/ColleagueTests" && wait $$!
+	  $(RUN_TESTS) --filter "Conformance/ECSMaintenanceTests|Conformance/ProcessKillTests|Conformance/ConcurrentUserTests" && wait $$!
 
 # The cases of Tests/Lab/kubeadm/cases.py to run. The default is all cases.
 CASES ?=
@@ -138,11 +138,11 @@ soak: setup ## Run the long tests: EVENKEEL_SOAK=20 killed runs, EVENKEEL_CAMPAI
 	EVENKEEL_SOAK=$(EVENKEEL_SOAK) $(RUN_TESTS) --no-parallel --filter "EvenkeelCommandsTests.*DrainComparisonTests"
 	EVENKEEL_SOAK=$(EVENKEEL_SOAK) EVENKEEL_CAMPAIGNS=$(EVENKEEL_CAMPAIGNS) EVENKEEL_SEED=$(EVENKEEL_SEED) \
 	  Tests/Lab/control-plane.sh run --nodes 8 --workloads Tests/Lab/workloads.json -- \
-	  $(RUN_TESTS) --filter "Conformance/RandomCampaignTests|Conformance/DrainComparisonTests|Conformance/WitnessTests"
-	EVENKEEL_SOAK=$(EVENKEEL_SOAK) $(RUN_TESTS) --filter "SoakTests|ChaosTests|ForetoldTimesTests"
+	  $(RUN_TESTS) --filter "Conformance/RandomLabRunTests|Conformance/DrainComparisonTests|Conformance/PlannedPlacementTests"
+	EVENKEEL_SOAK=$(EVENKEEL_SOAK) $(RUN_TESTS) --filter "SoakTests|ChaosTests|PredictedDurationTests"
 	EVENKEEL_THOROUGH=1 $(RUN_TESTS) --filter '$(LONGEST)'
 	EVENKEEL_SOAK=$(EVENKEEL_SOAK) timeout 7200 Tests/Lab/control-plane.sh run --nodes 8 \
-	  --workloads Tests/Lab/workloads.json -- $(RUN_TESTS) --filter "Conformance/KillTests"
+	  --workloads Tests/Lab/workloads.json -- $(RUN_TESTS) --filter "Conformance/ProcessKillTests"
 
 # The benchmark to run, with its arguments. The default is all benchmarks.
 SECTION ?=

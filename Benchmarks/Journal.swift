@@ -4,32 +4,32 @@ import Planning
 import Rollout
 import Storage
 
-extension Section {
+extension BenchmarkSection {
     /// Every step of a run waits for the journal, and taking a run up reads it whole.
-    static let journal = Section(
+    static let journal = BenchmarkSection(
         name: "journal",
         about: "events synced to the disk one by one, and a run rebuilt from them"
     ) {
         let folder = NSTemporaryDirectory() + "evenkeel-bench-\(UUID().uuidString)"
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: folder) }
-        let events = JournalLoad.events
-        let bare = try await Figure.measuring("bare append + fdatasync", count: events.count) {
-            try JournalLoad.appendBare(events.count, to: folder + "/bare")
+        let events = JournalBenchmarkData.events
+        let bare = try await BenchmarkMeasurement.measuring("bare append + fdatasync", count: events.count) {
+            try JournalBenchmarkData.appendBare(events.count, to: folder + "/bare")
         }
         let journal = try SQLiteJournal.open(path: folder + "/journal.sqlite")
-        try await journal.begin(JournalLoad.run)
-        let append = try await Figure.measuring("journal append + fsync", count: events.count) {
+        try await journal.begin(JournalBenchmarkData.run)
+        let append = try await BenchmarkMeasurement.measuring("journal append + fsync", count: events.count) {
             for event in events {
-                try await journal.record(event, run: JournalLoad.run.id, at: Instant(milliseconds: 0))
+                try await journal.record(event, run: JournalBenchmarkData.run.id, at: Instant(milliseconds: 0))
             }
         }
         let times = 20
-        var rollout = JournalLoad.rollout
-        let replay = try await Figure.measuring("replay", count: events.count * times) {
+        var rollout = JournalBenchmarkData.rollout
+        let replay = try await BenchmarkMeasurement.measuring("replay", count: events.count * times) {
             for _ in 0..<times {
-                rollout = JournalLoad.rollout
-                for entry in try await journal.events(of: JournalLoad.run.id) {
+                rollout = JournalBenchmarkData.rollout
+                for entry in try await journal.events(of: JournalBenchmarkData.run.id) {
                     rollout.apply(entry.event, at: entry.at)
                 }
             }
@@ -40,7 +40,7 @@ extension Section {
 }
 
 /// A run over forty nodes with nine pods each, in waves of twenty.
-private enum JournalLoad {
+private enum JournalBenchmarkData {
     private static let waves = (0..<2).map { wave in (0..<20).map { "node-\(wave * 20 + $0)" } }
 
     static let run = RunRecord(
@@ -51,25 +51,25 @@ private enum JournalLoad {
         plan: ""
     )
 
-    static var rollout: Rollout {
+    static var rollout: RunStateMachine {
         let nodes = waves.flatMap { $0 }
-        return Rollout(
-            RolloutOutline(
+        return RunStateMachine(
+            RunSpec(
                 waves: waves.enumerated().map { Wave(number: $0.offset + 1, rounds: 1, nodes: $0.element, moves: []) },
                 steps: Dictionary(uniqueKeysWithValues: nodes.map { ($0, ["patch"]) })
             )
         )
     }
 
-    static let events: [Event] =
+    static let events: [RunEvent] =
         waves.enumerated().flatMap { index, nodes in
             [.waveAdmitted(wave: index + 1, healthy: [])] + nodes.flatMap(events(of:)) + [
                 .waveFinished(wave: index + 1)
             ]
         } + [.finished]
 
-    private static func events(of node: String) -> [Event] {
-        let pods = (0..<9).flatMap { number -> [Event] in
+    private static func events(of node: String) -> [RunEvent] {
+        let pods = (0..<9).flatMap { number -> [RunEvent] in
             let (pod, uid) = (PodID(namespace: "shop", name: "web-\(node)-\(number)"), "\(node)-\(number)")
             return [
                 .evictionAdmitted(node: node, pod: pod, uid: uid), .podGone(node: node, pod: pod, uid: uid),

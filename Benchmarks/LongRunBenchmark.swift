@@ -12,7 +12,7 @@ func benchmarkLongRun(arguments: [String]) async throws {
     let folder = FileManager.default.temporaryDirectory.appending(path: "benchmark-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
-    let server = PracticeServer(cluster: try practiceCluster(nodes: nodes, pods: pods, in: folder))
+    let server = FakeAPIServer(cluster: try practiceCluster(nodes: nodes, pods: pods, in: folder))
     print("long-run: \(nodes) nodes with \(pods) pods, \(out) out at once, 5 budgets spent for 60 of each 90 s")
     let machines = try await SSHBenchmarkServer.start()
     await server.takeMachinesForThisOne()
@@ -29,13 +29,13 @@ func benchmarkLongRun(arguments: [String]) async throws {
         try Data(settingsText(for: nodes, machines.site).utf8).write(to: settings)
         let options = ["--kubeconfig", kubeconfig.path, "--config", settings.path]
         let log = folder.appending(path: "log")
-        var planning = try Program(
+        var planning = try SpawnedProgram(
             ["plan", "maintenance", "--playbook", playbook.path, "--max-out", "\(out)", "--save", plan] + options,
             log
         )
         while !planning.hasEnded() { try await ContinuousClock().sleep(for: .milliseconds(100)) }
-        var run = try Program(["run", plan, "--state-dir", folder.appending(path: "state").path] + options, log)
-        var watch = LongRunWatch(process: run.process)
+        var run = try SpawnedProgram(["run", plan, "--state-dir", folder.appending(path: "state").path] + options, log)
+        var watch = LongRunSampler(process: run.process)
         while !run.hasEnded() {
             watch.look(at: await server.cordonedNodes())
             try await ContinuousClock().sleep(for: .seconds(1))
@@ -46,7 +46,7 @@ func benchmarkLongRun(arguments: [String]) async throws {
     await machines.stop()
 }
 
-private func settingsText(for nodes: Int, _ site: SSHBenchmarkSite) -> String {
+private func settingsText(for nodes: Int, _ site: SSHBenchmarkTargets) -> String {
     let ssh =
         "ssh: {user: \(site.user), port: \(site.port), identity: \(site.identity), knownHosts: \(site.knownHostsFile), "
     let hosts = (0..<nodes).map { "  - {match: {name: node-\($0)}, ssh: {host: \(site.hosts[$0])}}\n" }.joined()
@@ -54,7 +54,7 @@ private func settingsText(for nodes: Int, _ site: SSHBenchmarkSite) -> String {
 }
 
 /// What was seen of a run, second by second.
-private struct LongRunWatch {
+private struct LongRunSampler {
     let process: Int32
     private var out: Set<String> = []
     private var done: Set<String> = []
@@ -100,7 +100,7 @@ private struct LongRunWatch {
 }
 
 /// The built command at work. The sshd beside it would keep Foundation from hearing of its end.
-private struct Program {
+private struct SpawnedProgram {
     let process: pid_t
     private(set) var exitCode: Int32?
 
@@ -128,7 +128,7 @@ private struct Program {
 }
 
 /// Lets five budgets allow nothing for a while, again and again.
-private func spendBudgets(on server: PracticeServer) async throws {
+private func spendBudgets(on server: FakeAPIServer) async throws {
     var random = SplitMix(seed: 7)
     while true {
         let budgets = await server.withCluster { $0.objects(.budget) }
@@ -143,16 +143,16 @@ private func spendBudgets(on server: PracticeServer) async throws {
     }
 }
 
-extension PracticeServer {
+extension FakeAPIServer {
     /// All nodes are reached on this machine, which a run compares with what the cluster says of them.
     fileprivate func takeMachinesForThisOne() {
-        func line(_ file: String) -> JSONValue {
+        func line(_ file: String) -> FakeAPIJSONValue {
             .string((try? String(contentsOfFile: file, encoding: .utf8))?.trimmingCharacters(in: .newlines) ?? "")
         }
         let (boot, machine) = (line("/proc/sys/kernel/random/boot_id"), line("/etc/machine-id"))
         withCluster { cluster in
             for node in cluster.objects(.node) {
-                let request = PracticeRequest(
+                let request = FakeAPIRequest(
                     method: "PATCH",
                     target: "/api/v1/nodes/\(node.key.name)/status",
                     headers: [("Content-Type", "application/merge-patch+json")],
@@ -172,7 +172,7 @@ extension PracticeServer {
     fileprivate func allow(_ count: Int64, by budget: ObjectKey) {
         withCluster { cluster in
             let path = "/apis/policy/v1/namespaces/\(budget.namespace)/poddisruptionbudgets/\(budget.name)"
-            let request = PracticeRequest(
+            let request = FakeAPIRequest(
                 method: "PATCH",
                 target: path,
                 headers: [("Content-Type", "application/merge-patch+json")],

@@ -17,7 +17,7 @@ func benchmarkPlanning(arguments: [String]) throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     for (nodes, pods, out) in [(1523, 8152, [20, 76, 152]), (5000, 150_000, [50])] {
         let file = folder.appending(path: "\(nodes)-nodes.json")
-        var maker = SnapshotMaker(nodes: nodes, pods: pods)
+        var maker = SnapshotGenerator(nodes: nodes, pods: pods)
         try maker.write(to: file)
         try measureAlone(file, out: out)
         try FileManager.default.removeItem(at: file)
@@ -45,7 +45,7 @@ private func plan(_ snapshot: URL, out: [Int]) throws {
         for oneZone in [false, true] { plan(cluster, out: count, oneZone: oneZone) }
     }
     for size in Set([1] + out).sorted() {
-        var order = NameOrder(cluster)
+        var order = NameOrderDrainBaseline(cluster)
         let seconds = cpuSeconds { order.run(batch: size) }
         print(
             "  name order, \(size) at a time: \(order.batches) waves, \(order.rounds) rounds, "
@@ -61,11 +61,11 @@ private func plan(_ cluster: Cluster, out: Int, oneZone: Bool) {
     let waivers = bareOn.sorted().map { node in
         Waiver(rule: .barePod, subject: node, reason: "benchmark", expires: Instant(milliseconds: 1))
     }
-    let policy = Policy(maxOut: .count(out), oneZoneAtATime: oneZone, defaultBudget: nil, waivers: waivers)
-    let campaign = Campaign(purpose: .service)
+    let policy = MaintenancePolicy(maxOut: .count(out), oneZoneAtATime: oneZone, defaultBudget: nil, waivers: waivers)
+    let campaign = PlanRequest(purpose: .service)
     var plan: Plan?
     let planning = cpuSeconds {
-        plan = Planner(cluster: cluster, policy: policy, campaign: campaign, createdAt: now).plan()
+        plan = HopPlanner(cluster: cluster, policy: policy, campaign: campaign, createdAt: now).plan()
     }
     guard let plan else { return }
     var claims = 0

@@ -12,9 +12,9 @@ func benchmarkPreflight(arguments: [String]) async throws {
     print("preflight: `plan --ssh` with a check that takes \(seconds) s on each machine, over a real sshd")
     let sshd = try await SSHBenchmarkServer.start()
     do {
-        var figures: [Figure] = []
+        var figures: [BenchmarkMeasurement] = []
         for count in [1, nodes] { figures.append(try await measurePreflight(of: count, seconds: seconds, sshd.site)) }
-        print(Figure.table(of: figures))
+        print(BenchmarkMeasurement.table(of: figures))
     } catch {
         await sshd.stop()
         throw error
@@ -22,11 +22,15 @@ func benchmarkPreflight(arguments: [String]) async throws {
     await sshd.stop()
 }
 
-private func measurePreflight(of count: Int, seconds: Int, _ site: SSHBenchmarkSite) async throws -> Figure {
+private func measurePreflight(
+    of count: Int,
+    seconds: Int,
+    _ site: SSHBenchmarkTargets
+) async throws -> BenchmarkMeasurement {
     let folder = FileManager.default.temporaryDirectory.appending(path: "benchmark-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
-    var cluster = PracticeCluster(
+    var cluster = FakeKubernetes(
         seed: 1,
         startingAt: Instant(milliseconds: Int64(Date.now.timeIntervalSince1970 * 1_000))
     )
@@ -34,7 +38,7 @@ private func measurePreflight(of count: Int, seconds: Int, _ site: SSHBenchmarkS
         cluster.create(.node(name: "node-\(index)", zone: "a", address: host))
     }
     cluster.settle()
-    let server = PracticeServer(cluster: cluster)
+    let server = FakeAPIServer(cluster: cluster)
     return try await withThrowingTaskGroup(of: Void.self) { group in
         defer { group.cancelAll() }
         group.addTask { try await server.run() }

@@ -9,19 +9,19 @@ func benchmarkReading(file: String) throws {
     let size = try Data(contentsOf: URL(fileURLWithPath: file), options: .alwaysMapped).count
     print("reading \(file): \(size / 1_000_000) MB")
     var cluster: Cluster?
-    let reading = try Cost.of { cluster = try SnapshotReader.read(paths: [file]) }
+    let reading = try CPUAndMemoryCost.of { cluster = try SnapshotReader.read(paths: [file]) }
     let counts = cluster.map { "\($0.nodes.count) nodes, \($0.pods.count) pods" } ?? ""
     cluster = nil
     print("  evenkeel, into a cluster: \(reading.text(of: size)) (\(counts))")
 
     var tokens = 0
-    let walking = try Cost.of {
+    let walking = try CPUAndMemoryCost.of {
         let data = try Data(contentsOf: URL(fileURLWithPath: file), options: .alwaysMapped)
         tokens = data.withUnsafeBytes(walk)
     }
     print("  bare walk over its tokens: \(walking.text(of: size)) (\(tokens) tokens)")
     guard size <= 100_000_000 else { return }
-    let parsing = try Cost.of {
+    let parsing = try CPUAndMemoryCost.of {
         let data = try Data(contentsOf: URL(fileURLWithPath: file), options: .alwaysMapped)
         _ = try JSONSerialization.jsonObject(with: data)
     }
@@ -56,16 +56,16 @@ private func walk(_ bytes: UnsafeRawBufferPointer) -> Int {
 }
 
 /// What some work took of the processor and of the memory.
-private struct Cost {
+private struct CPUAndMemoryCost {
     var cpuSeconds: Double
     var peakBytes: Int
 
-    static func of(_ work: () throws -> Void) throws -> Cost {
+    static func of(_ work: () throws -> Void) throws -> CPUAndMemoryCost {
         // Lets the kernel count the peak anew; where it does not, the peak of the whole process is shown.
         try? Data("5".utf8).write(to: URL(fileURLWithPath: "/proc/self/clear_refs"))
         let start = cpuSeconds()
         try work()
-        return Cost(cpuSeconds: cpuSeconds() - start, peakBytes: peakBytes())
+        return CPUAndMemoryCost(cpuSeconds: cpuSeconds() - start, peakBytes: peakBytes())
     }
 
     func text(of size: Int) -> String {

@@ -42,14 +42,14 @@ struct SSHBenchmarkOptions {
     var identity = ""
     var knownHosts = ""
 
-    struct Wrong: Error, CustomStringConvertible {
+    struct UsageError: Error, CustomStringConvertible {
         let description: String
     }
 
     init(_ arguments: [String]) throws {
         var rest = arguments[...]
         while let name = rest.popFirst() {
-            guard let value = rest.popFirst() else { throw Wrong(description: "\(name) needs a value") }
+            guard let value = rest.popFirst() else { throw UsageError(description: "\(name) needs a value") }
             switch name {
             case "--targets": targets = value.split(separator: ",").compactMap { Int($0) }
             case "--commands": commands = Int(value) ?? commands
@@ -63,7 +63,7 @@ struct SSHBenchmarkOptions {
             case "--user": user = value
             case "--identity": identity = value
             case "--known-hosts": knownHosts = value
-            default: throw Wrong(description: "unknown option \(name)")
+            default: throw UsageError(description: "unknown option \(name)")
             }
         }
     }
@@ -80,10 +80,10 @@ struct SSHBenchmarkOptions {
         return path
     }
 
-    func site() throws -> SSHBenchmarkSite {
+    func site() throws -> SSHBenchmarkTargets {
         let names = try String(contentsOfFile: hosts ?? "", encoding: .utf8).split(separator: "\n").map(String.init)
         let known = try String(contentsOfFile: knownHosts, encoding: .utf8)
-        return SSHBenchmarkSite(
+        return SSHBenchmarkTargets(
             hosts: names,
             port: port,
             user: user,
@@ -96,7 +96,7 @@ struct SSHBenchmarkOptions {
 }
 
 /// Where the servers are, and how to log in.
-struct SSHBenchmarkSite: Sendable {
+struct SSHBenchmarkTargets: Sendable {
     var hosts: [String]
     var port: Int
     var user: String
@@ -110,20 +110,20 @@ struct SSHBenchmarkSite: Sendable {
 }
 
 struct SSHBenchmark {
-    let site: SSHBenchmarkSite
+    let site: SSHBenchmarkTargets
     let options: SSHBenchmarkOptions
     private let group = MultiThreadedEventLoopGroup.singleton
     private let key: SSHPrivateKey
 
-    init(site: SSHBenchmarkSite, options: SSHBenchmarkOptions) async throws {
+    init(site: SSHBenchmarkTargets, options: SSHBenchmarkOptions) async throws {
         self.site = site
         self.options = options
         key = try await SSHPrivateKey.load(site.identity) { _ in nil }
     }
 
     func run() async throws {
-        SSHRow.showHeader()
-        let peers = try SSHPeerBench(site: site, options: options)
+        SSHBenchmarkRow.showHeader()
+        let peers = try OtherSSHClientsBenchmark(site: site, options: options)
         for count in options.targets { try await ours(count, beside: try peers.run(count, peers.constant)) }
         if options.push > 0 { try await push(Array(site.hosts.prefix(options.push))).show(besides: [:]) }
         for count in options.peers { _ = try peers.run(count, peers.others) }
@@ -131,7 +131,7 @@ struct SSHBenchmark {
     }
 
     /// - Parameter rows: the bare client's, by what they measure.
-    private func ours(_ count: Int, beside rows: [SSHWork: SSHRow]) async throws {
+    private func ours(_ count: Int, beside rows: [MeasuredSSHOperation: SSHBenchmarkRow]) async throws {
         let hosts = Array(site.hosts.prefix(count))
         try await first(hosts).show(besides: rows)
         if options.commands > 0 { try await reused(hosts).show(besides: rows) }
@@ -139,8 +139,8 @@ struct SSHBenchmark {
 
     // MARK: Sections
 
-    private func first(_ hosts: [String]) async throws -> SSHRow {
-        let start = SSHUsage.own(site)
+    private func first(_ hosts: [String]) async throws -> SSHBenchmarkRow {
+        let start = SSHResourceUsage.own(site)
         let failed = await each(hosts) { host in
             let connection = try await connect(host)
             let result = try await connection.execute(options.command)
@@ -150,14 +150,14 @@ struct SSHBenchmark {
         return row(.first, hosts.count, failed, start, units: Double(hosts.count) / 1_000)
     }
 
-    private func reused(_ hosts: [String]) async throws -> SSHRow {
-        let pool = Pool()
+    private func reused(_ hosts: [String]) async throws -> SSHBenchmarkRow {
+        let pool = ConnectionPool()
         let opening = await each(hosts) { host in
             await pool.add(try await connect(host), to: host)
             return true
         }
         let open = await pool.connections
-        let start = SSHUsage.own(site)
+        let start = SSHResourceUsage.own(site)
         let failed = await each(hosts) { host in
             guard let connection = open[host] else { return false }
             for _ in 0..<options.commands {
@@ -171,9 +171,9 @@ struct SSHBenchmark {
         return row
     }
 
-    private func push(_ hosts: [String]) async throws -> SSHRow {
+    private func push(_ hosts: [String]) async throws -> SSHBenchmarkRow {
         let path = try options.file(in: site.folder)
-        let start = SSHUsage.own(site)
+        let start = SSHResourceUsage.own(site)
         let file = try await SSHLocalFile.open(path)
         let failed = await each(hosts) { host in
             let connection = try await connect(host)
@@ -191,7 +191,7 @@ struct SSHBenchmark {
 
     // MARK: Helpers
 
-    private actor Pool {
+    private actor ConnectionPool {
         private(set) var connections: [String: SSHConnection] = [:]
         func add(_ connection: SSHConnection, to host: String) { connections[host] = connection }
     }
@@ -230,9 +230,15 @@ struct SSHBenchmark {
         }
     }
 
-    private func row(_ work: SSHWork, _ count: Int, _ failed: Int, _ start: SSHUsage, units: Double) -> SSHRow {
-        let now = SSHUsage.own(site)
-        return SSHRow(
+    private func row(
+        _ work: MeasuredSSHOperation,
+        _ count: Int,
+        _ failed: Int,
+        _ start: SSHResourceUsage,
+        units: Double
+    ) -> SSHBenchmarkRow {
+        let now = SSHResourceUsage.own(site)
+        return SSHBenchmarkRow(
             who: "the SSH room",
             work: work,
             count: count,

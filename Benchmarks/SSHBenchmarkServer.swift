@@ -3,11 +3,11 @@ import Foundation
 import SSH
 
 struct SSHBenchmarkServer {
-    let site: SSHBenchmarkSite
+    let site: SSHBenchmarkTargets
     private let process: Process
     private let folder: URL
 
-    struct Failure: Error, CustomStringConvertible {
+    struct StartupError: Error, CustomStringConvertible {
         let description: String
     }
 
@@ -30,7 +30,7 @@ struct SSHBenchmarkServer {
         let known = "[127.*]:\(port) \(key)"
         let knownFile = folder.appending(path: "known_hosts").path
         try known.write(toFile: knownFile, atomically: true, encoding: .utf8)
-        let site = SSHBenchmarkSite(
+        let site = SSHBenchmarkTargets(
             hosts: (0..<5_000).map { "127.0.\(1 + $0 / 250).\(1 + $0 % 250)" },
             port: port,
             user: NSUserName(),
@@ -41,7 +41,7 @@ struct SSHBenchmarkServer {
             folder: folder.path
         )
         try await Task.sleep(for: .seconds(1))
-        guard process.isRunning else { throw Failure(description: "sshd ended at once; see \(folder.path)/log") }
+        guard process.isRunning else { throw StartupError(description: "sshd ended at once; see \(folder.path)/log") }
         return SSHBenchmarkServer(site: site, process: process, folder: folder)
     }
 

@@ -67,7 +67,10 @@ struct ImportTests {
     ])
     func `pure code imports no library for input and output`(folder: String) throws {
         for file in try SourceFile.all(in: "Sources/\(folder)") {
-            #expect(file.imports.isDisjoint(with: ["Foundation", "Glibc", "NIOCore", "Dispatch", "Logging"]), "\(file.path)")
+            #expect(
+                file.imports.isDisjoint(with: ["Foundation", "Glibc", "NIOCore", "Dispatch", "Logging"]),
+                "\(file.path)"
+            )
         }
     }
 

@@ -28,7 +28,7 @@ struct PlainWordsTests {
     @Test func `one thing has one name`() throws {
         for page in try Self.pages() {
             for passage in page.passages {
-                for wrong in PlainWords.wrongNames(in: passage.words.map(\.text)) {
+                for wrong in ForbiddenWords.wrongNames(in: passage.words.map(\.text)) {
                     let place = "\(page.path):\(passage.words[wrong.index].line)"
                     Issue.record("\(place): \u{201C}\(wrong.found)\u{201D}: say \(wrong.right)")
                 }

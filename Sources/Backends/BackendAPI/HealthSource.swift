@@ -9,22 +9,22 @@ package protocol HealthSource: Sendable {
     func deprecatedAPIs() async throws -> [DeprecatedAPI]
 
     /// What the configuration of the cluster's own programs shows, as far as some release has something against it.
-    func configuration() async throws -> UpgradeEvidence
+    func configuration() async throws -> PreUpgradeClusterFacts
 
     /// Lets the server judge a pod of each workload, without making it.
-    func tryTemplates() async throws -> TemplateTrial
+    func tryTemplates() async throws -> PodDryRunResult
 }
 
 /// Only Kubernetes retires versions of its API, keeps its configuration where everybody can read it, and judges pods before it
 /// makes them.
 extension HealthSource {
     package func deprecatedAPIs() async throws -> [DeprecatedAPI] { [] }
-    package func configuration() async throws -> UpgradeEvidence { UpgradeEvidence() }
-    package func tryTemplates() async throws -> TemplateTrial { TemplateTrial() }
+    package func configuration() async throws -> PreUpgradeClusterFacts { PreUpgradeClusterFacts() }
+    package func tryTemplates() async throws -> PodDryRunResult { PodDryRunResult() }
 }
 
 /// Whether the server would still take the pods that workloads make.
-package struct TemplateTrial: Sendable {
+package struct PodDryRunResult: Sendable {
     /// How many workloads were tried.
     package var tried = 0
     /// By workload: why it could make no pod.
@@ -44,9 +44,9 @@ package struct HealthReport: Sendable {
     /// The size of the database that the server keeps the cluster in; nil where it does not tell.
     package var databaseBytes: Int64?
     package var conditions: [NodeCondition] = []
-    package var pods: [PodTrouble] = []
+    package var pods: [PodProblem] = []
     /// What the orchestrator's own rules make of the cluster, in words.
-    package var troubles: [HealthTrouble] = []
+    package var troubles: [HealthProblem] = []
     /// What could not be looked at, and why.
     package var unseen: [String] = []
 
@@ -58,13 +58,13 @@ package struct HealthReport: Sendable {
             NodeCondition(node: $0.name, type: "Ready", status: "False", message: "")
         }
         pods = cluster.pods.filter { !$0.isFinished && !$0.terminating && !$0.ready }.map {
-            PodTrouble(pod: $0.id, kind: $0.node == nil || $0.phase == .pending ? .pending : .unready, message: "")
+            PodProblem(pod: $0.id, kind: $0.node == nil || $0.phase == .pending ? .pending : .unready, message: "")
         }
         troubles = Self.lackingWorkloads(in: cluster) + Self.closedNodes(in: cluster)
     }
 
     /// Pods that are not there are none that could be unhealthy.
-    private static func lackingWorkloads(in cluster: Cluster) -> [HealthTrouble] {
+    private static func lackingWorkloads(in cluster: Cluster) -> [HealthProblem] {
         var (present, healthy): ([WorkloadID: Int], [WorkloadID: Int]) = ([:], [:])
         for pod in cluster.pods where !pod.isFinished && !pod.terminating {
             guard let id = pod.workload else { continue }
@@ -75,7 +75,7 @@ package struct HealthReport: Sendable {
             let (wanted, count) = (workload.replicas ?? 0, healthy[workload.id, default: 0])
             // Of one that has all its pods, the unhealthy ones are named themselves.
             guard wanted > 0, count == 0 || present[workload.id, default: 0] < wanted else { return nil }
-            return HealthTrouble(
+            return HealthProblem(
                 "missing-pods",
                 count == 0 ? .broken : .warning,
                 "\(workload.id.namespace)/\(workload.id.name)",
@@ -85,10 +85,10 @@ package struct HealthReport: Sendable {
         }
     }
 
-    private static func closedNodes(in cluster: Cluster) -> [HealthTrouble] {
+    private static func closedNodes(in cluster: Cluster) -> [HealthProblem] {
         cluster.nodes.filter(\.unschedulable).map { node in
-            let way = "evenkeel uncordon \(node.name) --owner \(ShellWord.quoted(node.cordonOwner ?? "nobody"))"
-            return HealthTrouble(
+            let way = "evenkeel uncordon \(node.name) --owner \(ShellQuoting.quoted(node.cordonOwner ?? "nobody"))"
+            return HealthProblem(
                 "closed-host",
                 .warning,
                 node.name,
@@ -102,7 +102,7 @@ package struct HealthReport: Sendable {
 }
 
 /// Something that an orchestrator finds wrong with its cluster.
-package struct HealthTrouble: Hashable, Sendable {
+package struct HealthProblem: Hashable, Sendable {
     package enum Severity: String, Encodable, Comparable, CaseIterable, Sendable {
         case broken, warning, note
 
@@ -156,7 +156,7 @@ package struct NodeCondition: Hashable, Sendable {
 }
 
 /// A pod that does not run as it should.
-package struct PodTrouble: Hashable, Sendable {
+package struct PodProblem: Hashable, Sendable {
     package enum Kind: Hashable, Sendable {
         /// Has no node, or its containers have not begun.
         case pending

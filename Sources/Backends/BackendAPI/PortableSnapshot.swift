@@ -6,7 +6,7 @@ package protocol PortableSnapshot: Sendable {
     /// What it tells; its names are the cluster's own.
     var cluster: Cluster { get }
     /// What matters only for an upgrade, as far as the orchestrator was asked for it.
-    var evidence: UpgradeEvidence { get set }
+    var evidence: PreUpgradeClusterFacts { get set }
     /// When its names were replaced; plans say it too, and so find the list that translates them back.
     var namesReplacedAt: Instant? { get set }
 

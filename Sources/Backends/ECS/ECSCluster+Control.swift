@@ -3,7 +3,7 @@ package import ClusterModel
 import Support
 import Synchronization
 
-extension ECSCluster: Backend {
+extension ECSCluster: ClusterBackend {
     package var system: String { "AWS ECS" }
     package var clusterName: String { name.split(separator: "/").last.map(String.init) ?? name }
     /// Evenkeel reads `agentConnected` every 5 s. AWS states no limit for how late it notices a lost agent.
@@ -18,11 +18,11 @@ extension ECSCluster: Backend {
 
     // MARK: Following
 
-    package func snapshot() async throws -> Cluster { ECSReader(state: try await state()).cluster() }
+    package func snapshot() async throws -> Cluster { ECSSnapshotBuilder(state: try await state()).cluster() }
 
     /// ECS sends its events to queues inside AWS only, so it is asked again and again.
-    package func observe() -> AsyncThrowingStream<ClusterObservation, any Error> {
-        let polling = Polling(every: .seconds(5), time: time)
+    package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
+        let polling = ClusterPoller(every: .seconds(5), time: time)
         return AsyncThrowingStream { try await polling.next { try await self.snapshot() } }
     }
 
@@ -125,12 +125,12 @@ extension ECSCluster: Backend {
 
     /// - Parameter hosts: ten at most.
     private func set(_ status: String, on hosts: [ContainerInstance]) async throws {
-        struct Answer: Decodable { var failures: [ECSFailure]? }
+        struct Response: Decodable { var failures: [ECSFailure]? }
         let question = question { ($0.containerInstances, $0.status) = (hosts.map(\.containerInstanceArn), status) }
-        let answer: Answer = try await api.call("UpdateContainerInstancesState", question)
+        let answer: Response = try await api.call("UpdateContainerInstancesState", question)
         // A host that is gone by now is seen as such at the next look.
         guard let failure = answer.failures?.first(where: { !$0.isMissing }) else { return }
-        throw ControlError.unexpected("AWS does not set a host to \(status): \(failure.words)")
+        throw ClusterAPIError.unexpected("AWS does not set a host to \(status): \(failure.words)")
     }
 
     /// - Parameter owner: nil takes the note away.

@@ -2,11 +2,11 @@ package import BackendAPI
 import ClusterModel
 
 extension ECSCluster: LeasingBackend {
-    package var leaseStore: any LeaseStore { TagLease(cluster: self) }
+    package var leaseStore: any LeaseStore { ECSLeaseStore(cluster: self) }
 }
 
 /// The cluster's lease: a tag on it that names the holder, two times and a duration.
-private struct TagLease: LeaseStore {
+private struct ECSLeaseStore: LeaseStore {
     private static let tag = "evenkeel-lease"
 
     let cluster: ECSCluster
@@ -14,7 +14,7 @@ private struct TagLease: LeaseStore {
     let secondLook: Duration? = .seconds(2)
 
     /// - Returns: the cluster's ARN beside the terms.
-    func read() async throws -> (terms: LeaseTerms?, stored: String) {
+    func read() async throws -> (terms: LeaseRecord?, stored: String) {
         let seen = try await cluster.describe()
         let parts = seen.tags?.first { $0.key == Self.tag }?.value?.split(separator: " ").map(String.init) ?? []
         guard parts.count == 4, let acquired = Instant(text: parts[1]), let renewed = Instant(text: parts[2]),
@@ -22,20 +22,20 @@ private struct TagLease: LeaseStore {
         else { return (nil, seen.clusterArn) }
         let holder = Self.plain(parts[0])
         return (
-            LeaseTerms(holder: holder, acquired: acquired, renewed: renewed, duration: .seconds(seconds)),
+            LeaseRecord(holder: holder, acquired: acquired, renewed: renewed, duration: .seconds(seconds)),
             seen.clusterArn
         )
     }
 
-    func write(_ terms: LeaseTerms, over arn: String) async throws {
+    func write(_ terms: LeaseRecord, over arn: String) async throws {
         let times = [terms.acquired, terms.renewed].compactMap { $0?.description }
         let words = [Self.allowed(terms.holder)] + times + ["\(terms.duration.components.seconds)"]
         let tag = ECSTag(key: Self.tag, value: words.joined(separator: " "))
-        try await cluster.api.tell("TagResource", ECSQuestion(resourceArn: arn, tags: [tag]))
+        try await cluster.api.tell("TagResource", ECSRequest(resourceArn: arn, tags: [tag]))
     }
 
     func clear(_ arn: String) async throws {
-        try await cluster.api.tell("UntagResource", ECSQuestion(resourceArn: arn, tagKeys: [Self.tag]))
+        try await cluster.api.tell("UntagResource", ECSRequest(resourceArn: arn, tagKeys: [Self.tag]))
     }
 
     /// Each request is repeated by itself, and no write fails for a conflict.

@@ -9,8 +9,8 @@ import Synchronization
 package final class ECSCluster: Sendable {
     let api: ECSAPI
     let name: String
-    let time: any Timepiece
-    package let lease: LeaseKeeper
+    let time: any WallClock
+    package let lease: LeaseManager
     /// Hosts that this process gives back, whose note may still be there.
     let returned = Mutex<Set<String>>([])
     private let definitions = Mutex<[String: TaskDefinition]>([:])
@@ -18,19 +18,19 @@ package final class ECSCluster: Sendable {
 
     /// - Parameter name: the cluster's name or its ARN.
     /// - Throws: `ControlError`, one line each, also where the cluster has no hosts of its own.
-    package static func connect(to name: String, by api: ECSAPI, time: some Timepiece) async throws -> ECSCluster {
+    package static func connect(to name: String, by api: ECSAPI, time: some WallClock) async throws -> ECSCluster {
         let cluster = ECSCluster(api, name, time)
         if try await cluster.arns("ListContainerInstances").isEmpty {
             _ = try await cluster.describe()
-            throw ControlError.refused(
+            throw ClusterAPIError.refused(
                 "the ECS cluster \(name) has no hosts of its own: those of Fargate are maintained by AWS"
             )
         }
         return cluster
     }
 
-    private init(_ api: ECSAPI, _ name: String, _ time: some Timepiece) {
-        (self.api, self.name, self.time, lease) = (api, name, time, LeaseKeeper(time: time))
+    private init(_ api: ECSAPI, _ name: String, _ time: some WallClock) {
+        (self.api, self.name, self.time, lease) = (api, name, time, LeaseManager(time: time))
     }
 
     package func shutdown() async {}
@@ -38,25 +38,25 @@ package final class ECSCluster: Sendable {
     // MARK: Reading
 
     /// A question about this cluster.
-    func question(_ change: (inout ECSQuestion) -> Void = { _ in }) -> ECSQuestion {
-        var question = ECSQuestion(cluster: name)
+    func question(_ change: (inout ECSRequest) -> Void = { _ in }) -> ECSRequest {
+        var question = ECSRequest(cluster: name)
         change(&question)
         return question
     }
 
-    func describe() async throws -> ECSClusterObject {
-        struct Answer: Decodable { var clusters: [ECSClusterObject]? }
-        let question = ECSQuestion(clusters: [name], include: ["TAGS"])
-        let answer: Answer = try await api.call("DescribeClusters", question)
+    func describe() async throws -> ECSClusterDescription {
+        struct Response: Decodable { var clusters: [ECSClusterDescription]? }
+        let question = ECSRequest(clusters: [name], include: ["TAGS"])
+        let answer: Response = try await api.call("DescribeClusters", question)
         guard let cluster = answer.clusters?.first, cluster.status != "INACTIVE" else {
-            throw ControlError.refused("there is no ECS cluster \(name): are ecs.cluster and ecs.region right?")
+            throw ClusterAPIError.refused("there is no ECS cluster \(name): are ecs.cluster and ecs.region right?")
         }
         return cluster
     }
 
     /// All pages of a list.
-    func arns(_ operation: String, _ change: (inout ECSQuestion) -> Void = { _ in }) async throws -> [String] {
-        struct Page: Decodable {
+    func arns(_ operation: String, _ change: (inout ECSRequest) -> Void = { _ in }) async throws -> [String] {
+        struct ListPage: Decodable {
             var containerInstanceArns: [String]?
             var taskArns: [String]?
             var serviceArns: [String]?
@@ -66,7 +66,7 @@ package final class ECSCluster: Sendable {
         question.maxResults = 100
         var arns: [String] = []
         while true {
-            let page: Page = try await api.call(operation, question)
+            let page: ListPage = try await api.call(operation, question)
             arns += page.containerInstanceArns ?? page.taskArns ?? page.serviceArns ?? []
             guard let next = page.nextToken, !next.isEmpty else { return arns }
             question.nextToken = next
@@ -83,19 +83,19 @@ package final class ECSCluster: Sendable {
     }
 
     private func registrations() async throws -> [ContainerInstance] {
-        struct Answer: Decodable { var containerInstances: [ContainerInstance]? }
+        struct Response: Decodable { var containerInstances: [ContainerInstance]? }
         return try await inParts(try await arns("ListContainerInstances"), of: 100) { arns in
             let question = self.question { $0.containerInstances = arns }
-            let answer: Answer = try await self.api.call("DescribeContainerInstances", question)
+            let answer: Response = try await self.api.call("DescribeContainerInstances", question)
             return answer.containerInstances ?? []
         }
         .filter { $0.status != "INACTIVE" }
     }
 
     func tasks(_ arns: [String]) async throws -> [ECSTask] {
-        struct Answer: Decodable { var tasks: [ECSTask]? }
+        struct Response: Decodable { var tasks: [ECSTask]? }
         return try await inParts(arns, of: 100) { arns in
-            let answer: Answer = try await self.api.call("DescribeTasks", self.question { $0.tasks = arns })
+            let answer: Response = try await self.api.call("DescribeTasks", self.question { $0.tasks = arns })
             return answer.tasks ?? []
         }
     }
@@ -110,9 +110,9 @@ package final class ECSCluster: Sendable {
     }
 
     func services(_ names: [String]) async throws -> [ECSService] {
-        struct Answer: Decodable { var services: [ECSService]? }
+        struct Response: Decodable { var services: [ECSService]? }
         return try await inParts(names, of: 10) { names in
-            let answer: Answer = try await self.api.call("DescribeServices", self.question { $0.services = names })
+            let answer: Response = try await self.api.call("DescribeServices", self.question { $0.services = names })
             return answer.services ?? []
         }
     }
@@ -143,10 +143,10 @@ package final class ECSCluster: Sendable {
     }
 
     private func definitions(_ arns: Set<String>) async throws -> [String: TaskDefinition] {
-        struct Answer: Decodable { var taskDefinition: TaskDefinition }
+        struct Response: Decodable { var taskDefinition: TaskDefinition }
         let known = definitions.withLock { $0 }
         for arn in arns.subtracting(known.keys).sorted() {
-            let answer: Answer = try await api.call("DescribeTaskDefinition", ECSQuestion(taskDefinition: arn))
+            let answer: Response = try await api.call("DescribeTaskDefinition", ECSRequest(taskDefinition: arn))
             definitions.withLock { $0[arn] = answer.taskDefinition }
         }
         return definitions.withLock { $0 }
@@ -157,12 +157,12 @@ package final class ECSCluster: Sendable {
     /// An answer has ten at most. Those of Managed Instances belong to one cluster, by whose name they are found
     /// (docs.aws.amazon.com, API_DescribeCapacityProviders).
     private func providers(_ names: Set<String>) async -> [CapacityProvider] {
-        struct Answer: Decodable { var capacityProviders: [CapacityProvider]? }
+        struct Response: Decodable { var capacityProviders: [CapacityProvider]? }
         let cluster = name.split(separator: "/").last.map(String.init)
         let found = await tryOrLog {
             try await inParts(names.sorted(), of: 10) { names in
-                let question = ECSQuestion(cluster: cluster, capacityProviders: names)
-                let answer: Answer = try await self.api.call("DescribeCapacityProviders", question)
+                let question = ECSRequest(cluster: cluster, capacityProviders: names)
+                let answer: Response = try await self.api.call("DescribeCapacityProviders", question)
                 return answer.capacityProviders ?? []
             }
         }

@@ -5,7 +5,7 @@ package enum Gzip {
     /// How every such file begins.
     package static let mark: [UInt8] = [0x1F, 0x8B]
 
-    struct Failure: Error {}
+    struct ZlibError: Error {}
 
     /// zlib's largest window, and 16 for gzip's header and trailer (`zlib.h`).
     private static let window: Int32 = 15 + 16
@@ -17,7 +17,7 @@ package enum Gzip {
         var stream = z_stream()
         let size = Int32(MemoryLayout<z_stream>.size)
         let begun = deflateInit2_(&stream, level, Z_DEFLATED, window, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION, size)
-        guard begun == Z_OK else { throw Failure() }
+        guard begun == Z_OK else { throw ZlibError() }
         defer { deflateEnd(&stream) }
         let room = Int(deflateBound(&stream, uLong(bytes.count)))
         return try run(&stream, bytes, room) { deflate($0, Z_FINISH) }
@@ -26,10 +26,10 @@ package enum Gzip {
     static func unpack(_ bytes: [UInt8]) throws -> [UInt8] {
         // The last four bytes say how long the text is.
         let length = bytes.suffix(4).reversed().reduce(0) { $0 << 8 | Int($1) }
-        guard bytes.count >= 18, length <= longest else { throw Failure() }
+        guard bytes.count >= 18, length <= longest else { throw ZlibError() }
         var stream = z_stream()
         guard inflateInit2_(&stream, window, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK else {
-            throw Failure()
+            throw ZlibError()
         }
         defer { inflateEnd(&stream) }
         // One more than that, as zlib takes no room for none.
@@ -40,7 +40,7 @@ package enum Gzip {
     package static func unpackFile(_ bytes: UnsafeRawBufferPointer) throws -> [UInt8] {
         var stream = z_stream()
         guard inflateInit2_(&stream, window, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK else {
-            throw Failure()
+            throw ZlibError()
         }
         defer { inflateEnd(&stream) }
         var text: [UInt8] = []
@@ -63,7 +63,7 @@ package enum Gzip {
                 guard rest.starts(with: mark) else { return text }
                 inflateReset(&stream)
             } else if state != Z_OK {
-                throw Failure()
+                throw ZlibError()
             }
         }
     }
@@ -72,7 +72,7 @@ package enum Gzip {
     static func inflate(_ bytes: UnsafeRawBufferPointer, size: Int) throws -> [UInt8] {
         var stream = z_stream()
         guard inflateInit2_(&stream, -15, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK else {
-            throw Failure()
+            throw ZlibError()
         }
         defer { inflateEnd(&stream) }
         return try run(&stream, Array(bytes), size + 1) { CZlib.inflate($0, Z_FINISH) }
@@ -92,7 +92,7 @@ package enum Gzip {
                 stream.avail_in = uInt(input.count)
                 stream.next_out = output.baseAddress
                 stream.avail_out = uInt(room)
-                guard work(&stream) == Z_STREAM_END else { throw Failure() }
+                guard work(&stream) == Z_STREAM_END else { throw ZlibError() }
                 count = room - Int(stream.avail_out)
             }
         }

@@ -5,7 +5,7 @@ enum MappedFile {
     /// - Throws: `POSIXError`; what is no regular file (a pipe, a device) is read to its end instead.
     static func withBytes<Value>(
         of path: String,
-        _ body: (UnsafeRawBufferPointer, MappedPages?) throws -> Value
+        _ body: (UnsafeRawBufferPointer, MappedPageReleaser?) throws -> Value
     ) throws -> Value {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         if descriptor < 0 { throw failure() }
@@ -23,7 +23,7 @@ enum MappedFile {
         }
         defer { munmap(start, size) }
         madvise(start, size, MADV_SEQUENTIAL)
-        return try body(UnsafeRawBufferPointer(start: start, count: size), MappedPages(start: start))
+        return try body(UnsafeRawBufferPointer(start: start, count: size), MappedPageReleaser(start: start))
     }
 
     private static func failure() -> POSIXError { POSIXError(POSIXErrorCode(rawValue: errno) ?? .EIO) }
@@ -32,9 +32,9 @@ enum MappedFile {
 /// Gives pages of a mapped file back while it is read, so that a big snapshot does not fill the memory.
 ///
 /// They can still be read: the kernel brings them in again.
-final class MappedPages {
+final class MappedPageReleaser {
     private let start: UnsafeMutableRawPointer
-    private var due = MappedPages.step
+    private var due = MappedPageReleaser.step
     private static let step = 32 << 20
 
     init(start: UnsafeMutableRawPointer) { self.start = start }

@@ -23,7 +23,7 @@ package struct Evenkeel: AsyncParsableCommand {
             Exit codes: 0 done, 1 failed, 3 planned nothing, 4 halted safely, 5 a gate stayed closed, 6 some nodes were \
             skipped (with --require-all), 64 wrong usage, 130 interrupted safely.
             """,
-        version: Release.version,
+        version: ProgramVersion.version,
         groupedSubcommands: [
             CommandGroup(
                 name: "Main",
@@ -49,14 +49,16 @@ package struct Evenkeel: AsyncParsableCommand {
             CommandGroup(
                 name: "Single nodes",
                 subcommands: [
-                    DrainCommand.self, CordonCommand.self, UncordonCommand.self, InheritCommand.self, ExecCommand.self,
+                    DrainCommand.self, CordonCommand.self, UncordonCommand.self, CopyNodeMetadataCommand.self,
+                    ExecCommand.self,
                     FactsCommand.self,
                 ]
             ),
             CommandGroup(
                 name: "Closed sites",
                 subcommands: [
-                    SnapshotCommand.self, OrderCommand.self, BundleCommand.self, AgentCommand.self, SitesCommand.self,
+                    SnapshotCommand.self, AgentOrderCommand.self, AgentOrderBundleCommand.self, AgentCommand.self,
+                    SitesCommand.self,
                 ]
             ),
             CommandGroup(name: "Try and set up", subcommands: [DemoCommand.self, CompletionCommand.self]),
@@ -76,11 +78,11 @@ package struct Evenkeel: AsyncParsableCommand {
     /// Runs what the command line says and ends the program with the exit code that belongs to it.
     package static func runToExit() async -> Never {
         do {
-            let words = FormerNames.renewed(arguments.others)
+            let words = DeprecatedCLINames.renewed(arguments.others)
             var command = try await asyncParseAsRoot(words)
             if !arguments.log.isEmpty {
                 let options = try LogOptions.parse(arguments.log)
-                try await Failures.reporting { try options.startLog(command: commandPath(in: words)) }
+                try await CommandErrorHandler.reporting { try options.startLog(command: commandPath(in: words)) }
             }
             if var command = command as? any AsyncParsableCommand {
                 try await command.run()
@@ -91,7 +93,7 @@ package struct Evenkeel: AsyncParsableCommand {
         } catch let code as ExitCode {
             exit(withError: code)
         } catch  where exitCode(for: error).isSuccess {
-            Console.screen(HelpText.shortened(fullMessage(for: error)))
+            Console.screen(HelpShortener.shortened(fullMessage(for: error)))
             exit()
         } catch {
             // What the parser says of wrong usage takes one line, as every other failure does.
@@ -112,7 +114,10 @@ package struct Evenkeel: AsyncParsableCommand {
     private static func misspelt(behind path: [String]) -> String? {
         let arguments = Self.arguments.others.dropFirst(path.count)
         guard path.isEmpty, let word = arguments.first, !word.hasPrefix("-") else { return nil }
-        return Suggestion.nearest(to: word, in: configuration.subcommands.compactMap { $0.configuration.commandName })
+        return SpellingSuggestion.nearest(
+            to: word,
+            in: configuration.subcommands.compactMap { $0.configuration.commandName }
+        )
     }
 
     /// The subcommands that the arguments begin with.

@@ -1,5 +1,5 @@
 /// What was promised of a thing.
-package struct Objective: Hashable, Sendable {
+package struct AvailabilityObjective: Hashable, Sendable {
     /// The part of the time in which it is to be available, below 1.
     package var availability: Double
     /// The rolling time that the promise speaks of.
@@ -25,7 +25,7 @@ package struct ErrorBudget: Hashable, Sendable {
     /// - Parameters:
     ///   - tally: what the things went through in the window.
     ///   - time: how long the things that the promise stands for may have been there, each by itself.
-    package init(_ objective: Objective, _ tally: Tally, over time: Duration) {
+    package init(_ objective: AvailabilityObjective, _ tally: AvailabilityTotals, over time: Duration) {
         let counted = objective.countsPlanned ? time : time - tally.plannedDown
         allowed = counted * (1 - objective.availability)
         spent = objective.countsPlanned ? tally.down : tally.unplannedDown

@@ -1,7 +1,7 @@
 package import ClusterModel
 
 /// What a look at a thing says of it.
-package struct HealthReading: Hashable, Sendable {
+package struct CurrentResourceHealth: Hashable, Sendable {
     package enum Subject: Hashable, Sendable {
         case workload(WorkloadID)
         case budget(BudgetID)
@@ -22,7 +22,7 @@ package struct HealthReading: Hashable, Sendable {
 ///
 /// A change costs what it touches, not what the cluster holds.
 package struct HealthCounts: Sendable {
-    private struct Member: Sendable {
+    private struct PodEntry: Sendable {
         var uid: String
         var workload: WorkloadID?
         var isHealthy: Bool
@@ -30,23 +30,23 @@ package struct HealthCounts: Sendable {
         var labels: Labels
     }
 
-    private struct Selection: Sendable {
+    private struct SelectedPods: Sendable {
         var healthy = 0
         /// Unfinished pods of each workload; nil is that of pods without one. A workload whose last pod was selected stays
         /// with 0: while none is left, its budget is broken, not gone.
         var pods: [WorkloadID?: Int] = [:]
     }
 
-    private var members: [PodID: Member] = [:]
+    private var members: [PodID: PodEntry] = [:]
     private var replicas: [WorkloadID: Int?] = [:]
     private var healthy: [WorkloadID: Int] = [:]
     /// Its pods that have not finished.
     private var unfinished: [WorkloadID: Int] = [:]
     private var budgets: [String: [BudgetID: DisruptionBudget]] = [:]
-    private var selections: [BudgetID: Selection] = [:]
+    private var selections: [BudgetID: SelectedPods] = [:]
     private var inNamespace: [String: Set<PodID>] = [:]
     private var nodes: [String: (ready: Bool, zone: String?, isCordoned: Bool)] = [:]
-    private var touched: Set<HealthReading.Subject> = []
+    private var touched: Set<CurrentResourceHealth.Subject> = []
 
     /// - Parameter guarded: the workloads that each budget selected when it was last seen; it counts for those that have
     ///   no pod at present.
@@ -88,17 +88,17 @@ package struct HealthCounts: Sendable {
     }
 
     /// Everything that has a number, in no order.
-    package var readings: [HealthReading] {
+    package var readings: [CurrentResourceHealth] {
         let subjects =
-            replicas.keys.map { HealthReading.Subject.workload($0) } + selections.keys.map { .budget($0) }
+            replicas.keys.map { CurrentResourceHealth.Subject.workload($0) } + selections.keys.map { .budget($0) }
             + nodes.keys.map { .node($0) }
         return subjects.compactMap(reading)
     }
 
     /// What may read differently since this was asked last; what is gone reads 0 of 0.
-    package mutating func changes() -> [HealthReading] {
+    package mutating func changes() -> [CurrentResourceHealth] {
         defer { touched = [] }
-        return touched.map { reading($0) ?? HealthReading(subject: $0, healthy: 0, wanted: 0) }
+        return touched.map { reading($0) ?? CurrentResourceHealth(subject: $0, healthy: 0, wanted: 0) }
     }
 }
 
@@ -106,14 +106,14 @@ package struct HealthCounts: Sendable {
 
 extension HealthCounts {
     /// Nil of what is not there, and of workloads without a number of replicas.
-    private func reading(_ subject: HealthReading.Subject) -> HealthReading? {
+    private func reading(_ subject: CurrentResourceHealth.Subject) -> CurrentResourceHealth? {
         switch subject {
         case .workload(let id):
             guard let wanted = replicas[id].flatMap(\.self) else { return nil }
-            return HealthReading(subject: subject, healthy: healthy[id, default: 0], wanted: wanted)
+            return CurrentResourceHealth(subject: subject, healthy: healthy[id, default: 0], wanted: wanted)
         case .node(let name):
             return nodes[name].map {
-                HealthReading(
+                CurrentResourceHealth(
                     subject: subject,
                     healthy: $0.ready ? 1 : 0,
                     wanted: 1,
@@ -124,7 +124,7 @@ extension HealthCounts {
         case .budget(let id):
             guard let budget = budgets[id.namespace]?[id], let selection = selections[id] else { return nil }
             let expected = expected(selection)
-            return HealthReading(
+            return CurrentResourceHealth(
                 subject: subject,
                 healthy: selection.healthy,
                 // Where no pod is wanted there is none to keep, whatever `minAvailable` says.
@@ -139,7 +139,7 @@ extension HealthCounts {
     }
 
     /// As the disruption controller counts: a workload's replicas, and each pod whose workload has no such number.
-    private func expected(_ selection: Selection) -> Int {
+    private func expected(_ selection: SelectedPods) -> Int {
         selection.pods.reduce(0) { sum, entry in
             let replicas = entry.key.flatMap { self.replicas[$0].flatMap(\.self) }
             return sum + (replicas ?? entry.value)
@@ -152,7 +152,7 @@ extension HealthCounts {
 extension HealthCounts {
     private mutating func put(_ pod: Pod) {
         if members[pod.id] != nil { remove(pod.id) }
-        let member = Member(
+        let member = PodEntry(
             uid: pod.uid,
             workload: pod.workload,
             isHealthy: pod.isHealthy,
@@ -170,7 +170,7 @@ extension HealthCounts {
         count(member, id, by: -1)
     }
 
-    private mutating func count(_ member: Member, _ id: PodID, by sign: Int) {
+    private mutating func count(_ member: PodEntry, _ id: PodID, by sign: Int) {
         if member.isHealthy, let workload = member.workload {
             healthy[workload, default: 0] += sign
             touched.insert(.workload(workload))
@@ -188,11 +188,11 @@ extension HealthCounts {
         }
     }
 
-    private mutating func add(_ member: Member, to budget: BudgetID, by sign: Int) {
-        selections[budget, default: Selection()].healthy += member.isHealthy ? sign : 0
-        let pods = selections[budget, default: Selection()].pods[member.workload, default: 0] + sign
+    private mutating func add(_ member: PodEntry, to budget: BudgetID, by sign: Int) {
+        selections[budget, default: SelectedPods()].healthy += member.isHealthy ? sign : 0
+        let pods = selections[budget, default: SelectedPods()].pods[member.workload, default: 0] + sign
         let wasLast = member.workload.map { unfinished[$0] == 0 } ?? false
-        selections[budget, default: Selection()].pods[member.workload] = pods == 0 && !wasLast ? nil : pods
+        selections[budget, default: SelectedPods()].pods[member.workload] = pods == 0 && !wasLast ? nil : pods
         touched.insert(.budget(budget))
     }
 
@@ -202,7 +202,7 @@ extension HealthCounts {
         touched.insert(.budget(budget.id))
         // Its status changes often, what it selects hardly ever.
         if let known, known.selector == budget.selector { return }
-        selections[budget.id] = Selection()
+        selections[budget.id] = SelectedPods()
         for id in inNamespace[budget.id.namespace, default: []] {
             guard let member = members[id], !member.isFinished else { continue }
             if budget.selects(member.labels, in: id.namespace) { add(member, to: budget.id, by: 1) }

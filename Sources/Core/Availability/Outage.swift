@@ -33,11 +33,11 @@ extension HealthTimeline {
         episodes(until: window.end).compactMap { $0.cut(to: window) }
     }
 
-    private func episodes(until end: Instant) -> [Episode] {
+    private func episodes(until end: Instant) -> [FullLengthOutage] {
         guard let first = steps.first, let last = steps.last else { return [] }
         // The last step has a length too, so that it can end an outage.
         let known = Interval(from: first.at, to: max(end, last.at + .milliseconds(1)))
-        var episodes: [Episode] = []
+        var episodes: [FullLengthOutage] = []
         for (step, interval) in spans(in: known) where step.observed {
             let continues = episodes.last.map { !$0.isOver } ?? false
             if !step.isDown {
@@ -45,7 +45,7 @@ extension HealthTimeline {
             } else if continues {
                 episodes[episodes.count - 1].down.append(interval)
             } else {
-                episodes.append(Episode(down: [interval]))
+                episodes.append(FullLengthOutage(down: [interval]))
             }
         }
         return episodes
@@ -53,7 +53,7 @@ extension HealthTimeline {
 }
 
 /// A whole outage, wherever a window begins or ends.
-private struct Episode {
+private struct FullLengthOutage {
     /// When it was seen down, the earliest first.
     var down: [Interval]
     var isOver = false

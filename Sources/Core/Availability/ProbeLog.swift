@@ -6,5 +6,10 @@ package protocol ProbeLog: Sendable {
     func beginProbe(_ id: ProbeID, at instant: Instant) async throws -> Int64
 
     /// Writes times up and down, over what is known of the same ones, and the looks of the last minutes.
-    func extendProbe(_ session: Int64, with spans: [ProbeSpan], looks: ProbeLooks, until instant: Instant) async throws
+    func extendProbe(
+        _ session: Int64,
+        with spans: [ProbeUpOrDownPeriod],
+        looks: ProbeResultCounts,
+        until instant: Instant
+    ) async throws
 }

@@ -27,7 +27,7 @@ package struct ProbeID: Hashable, Sendable, Comparable {
 }
 
 /// The looks of some minutes.
-package struct ProbeLooks: Hashable, Sendable {
+package struct ProbeResultCounts: Hashable, Sendable {
     package var start: Instant
     package var good = 0
     package var failed = 0
@@ -39,7 +39,7 @@ package struct ProbeLooks: Hashable, Sendable {
         self.start = start
     }
 
-    package mutating func count(_ look: ProbeLook) {
+    package mutating func count(_ look: ProbeResult) {
         switch look {
         case .good(let latency):
             good += 1
@@ -49,7 +49,7 @@ package struct ProbeLooks: Hashable, Sendable {
         }
     }
 
-    package static func + (left: ProbeLooks, right: ProbeLooks) -> ProbeLooks {
+    package static func + (left: ProbeResultCounts, right: ProbeResultCounts) -> ProbeResultCounts {
         var sum = left
         sum.start = min(left.start, right.start)
         sum.good += right.good
@@ -68,10 +68,10 @@ package struct ProbeRecord: Hashable, Sendable {
     /// By the begin of each time down, how long before it the last good look was.
     package var leads: [Instant: Duration]
     /// Nil where looks are not counted.
-    package var looks: ProbeLooks?
+    package var looks: ProbeResultCounts?
 
     /// - Parameter sources: the times of each process that looked, each in the order of time.
-    package init(_ id: ProbeID, sources: [[ProbeSpan]], looks: ProbeLooks? = nil) {
+    package init(_ id: ProbeID, sources: [[ProbeUpOrDownPeriod]], looks: ProbeResultCounts? = nil) {
         self.id = id
         self.looks = looks
         timeline = sources.isEmpty ? HealthTimeline([]) : .merged(sources.map(HealthTimeline.init(probed:)))
@@ -88,7 +88,7 @@ package struct ProbeRecord: Hashable, Sendable {
 }
 
 extension HealthTimeline {
-    fileprivate init(probed spans: [ProbeSpan]) {
+    fileprivate init(probed spans: [ProbeUpOrDownPeriod]) {
         var steps: [Step] = []
         for span in spans {
             if let last = steps.last, !last.observed, last.at == span.start { steps.removeLast() }

@@ -24,7 +24,7 @@ package struct AddOn: Hashable, Sendable, Decodable {
     package var source: String
 
     /// What the makers state about the newest Kubernetes for a release.
-    enum Limit: Hashable {
+    enum MaxKubernetesVersion: Hashable {
         case stated(minor: Int)
         /// Only a later release has a row. The older one is taken to reach no further.
         case atMost(minor: Int, ofRelease: String)
@@ -50,7 +50,7 @@ package struct AddOn: Hashable, Sendable, Decodable {
     /// The newest minor of Kubernetes that any release works with.
     var newestMinor: Int? { rows.map(\.newestMinor).max() }
 
-    func limit(of release: Version?) -> Limit {
+    func limit(of release: Version?) -> MaxKubernetesVersion {
         if releases.isEmpty { return .unlimited }
         guard let release else { return .unknown }
         if let first = noLimitFrom.flatMap({ Version($0) }), !first.isOfLaterMinor(than: release) { return .unlimited }

@@ -3,7 +3,7 @@ package import ClusterModel
 /// Holds the add-ons of a cluster against a minor of Kubernetes.
 package struct AddOnCheck: Sendable {
     /// An add-on that is too old for the minor.
-    package struct TooOld: Hashable, Sendable {
+    package struct OutdatedAddOn: Hashable, Sendable {
         package var message: String
         package var fix: String
     }
@@ -32,10 +32,10 @@ package struct AddOnCheck: Sendable {
 
     private static func distribution(
         upgrading addOn: RunningAddOn,
-        _ limit: AddOn.Limit,
+        _ limit: AddOn.MaxKubernetesVersion,
         in cluster: Cluster
-    ) -> Distribution? {
-        guard let distribution = Distribution.allCases.first(where: { $0.key == addOn.shippedBy }),
+    ) -> KubernetesDistribution? {
+        guard let distribution = KubernetesDistribution.allCases.first(where: { $0.key == addOn.shippedBy }),
             let present = cluster.nodes.compactMap(\.kubeletVersion).filter({ $0.distribution == distribution }).min()
         else { return nil }
         // Later stops of a plan still show the add-on's first release, so the lag is counted from where the plan began.
@@ -55,7 +55,7 @@ package struct AddOnCheck: Sendable {
             : "add-ons recognised by their images: \(recognised.joined(separator: ", ")); other images were not checked"
     }
 
-    package func tooOld(for minor: Int) -> [TooOld] {
+    package func tooOld(for minor: Int) -> [OutdatedAddOn] {
         checked.compactMap { running, row in
             let verb = row.tested == true ? "is tested by its makers with" : "supports"
             let message: String
@@ -66,7 +66,7 @@ package struct AddOnCheck: Sendable {
                 message = "\(running) is older than \(later), which \(verb) Kubernetes only up to 1.\(newest)"
             default: return nil
             }
-            return TooOld(message: message, fix: Self.fix(for: row, to: minor))
+            return OutdatedAddOn(message: message, fix: Self.fix(for: row, to: minor))
         }
     }
 
@@ -78,13 +78,13 @@ package struct AddOnCheck: Sendable {
     }
 
     /// Add-ons of which the table does not tell whether they work with the minor.
-    package func missedChecks(for minor: Int) -> [MissedCheck] {
+    package func missedChecks(for minor: Int) -> [CheckSkippedForMissingData] {
         checked.compactMap { running, row in
             switch row.limit(of: running.release) {
             case .stated, .unlimited: return nil
             case .atMost(let newest, _) where newest < minor: return nil
             case .atMost, .unknown:
-                return MissedCheck(
+                return CheckSkippedForMissingData(
                     "the add-on \(running)",
                     because: running.release == nil
                         ? "the tag of its image names no release" : "this Evenkeel does not know that release",

@@ -3,7 +3,7 @@ package import ClusterModel
 /// All add-ons that are known, and how their images are recognised.
 package struct AddOnTable: Sendable {
     /// A repository of the table, split at slashes, hyphens and underscores.
-    private struct Pattern {
+    private struct ImagePattern {
         var words: [Substring]
         var lastPart: Substring
         var hasFolder: Bool
@@ -21,18 +21,18 @@ package struct AddOnTable: Sendable {
     package let addOns: [AddOn]
     let byName: [String: AddOn]
     /// The patterns are grouped by their last word. In each group, the longest comes first.
-    private let patterns: [Substring: [Pattern]]
+    private let patterns: [Substring: [ImagePattern]]
 
     package static let standard = AddOnTable(ReleaseTable.read([AddOn].self, from: PackageResources.add_ons_json))
 
     init(_ addOns: [AddOn]) {
         self.addOns = addOns
         byName = Dictionary(addOns.map { ($0.name, $0) }) { first, _ in first }
-        var all: [Pattern] = []
+        var all: [ImagePattern] = []
         for addOn in addOns {
-            all += addOn.images.map { Pattern($0, of: addOn.name) }
+            all += addOn.images.map { ImagePattern($0, of: addOn.name) }
             for (distribution, images) in addOn.shipped ?? [:] {
-                all += images.map { Pattern($0, of: addOn.name, shippedBy: distribution) }
+                all += images.map { ImagePattern($0, of: addOn.name, shippedBy: distribution) }
             }
         }
         patterns = Dictionary(grouping: all.sorted { $0.words.count > $1.words.count }) { $0.words.last ?? "" }

@@ -4,7 +4,7 @@ package import ClusterModel
 package struct ReleaseCheck: Sendable {
     /// An argument, and what some release has against it.
     private struct Match: Hashable {
-        var fact: ReleaseFact
+        var fact: ReleaseChange
         var argument: ComponentArgument
     }
 
@@ -55,9 +55,9 @@ package struct ReleaseCheck: Sendable {
         from old: Int?,
         to new: Int,
         handled: (String) -> Bool = { _ in false }
-    ) -> [Concern] {
+    ) -> [UpgradeIssue] {
         let matches = (own[node.name] ?? []) + common.filter { runs($0.argument.component, on: node) }
-        var found = matches.compactMap { match -> Concern? in
+        var found = matches.compactMap { match -> UpgradeIssue? in
             guard match.fact.isCrossed(from: old, to: new), isMet(match.fact, by: node, old, new) else { return nil }
             var concern = concern(of: node, match, to: new, handled)
             concern.component = match.argument.component
@@ -71,11 +71,11 @@ package struct ReleaseCheck: Sendable {
     }
 
     /// One concern for all these nodes, whose members of etcd are too old for the fact.
-    package func concern(_ fact: ReleaseFact, ofMembers nodes: [String]) -> Concern {
+    package func concern(_ fact: ReleaseChange, ofMembers nodes: [String]) -> UpgradeIssue {
         concern(fact, subject(of: fact, members: nodes), weight: nil)
     }
 
-    private func subject(of fact: ReleaseFact, members nodes: [String]) -> String {
+    private func subject(of fact: ReleaseChange, members nodes: [String]) -> String {
         let isBuiltIn = fact.when?.fixedIn != nil
         let found = nodes.compactMap { isBuiltIn ? builtInMembers[$0] : memberVersion(on: $0) }
         let versions = Set(found).sorted().map { "\($0)" }.joined(separator: " and ")
@@ -83,10 +83,10 @@ package struct ReleaseCheck: Sendable {
         return "\(nodes.joined(separator: ", ")) \(nodes.count == 1 ? "runs" : "run") \(what)"
     }
 
-    private func concern(_ fact: ReleaseFact, _ subject: String, weight: ReleaseFact.Weight?) -> Concern {
-        var concern = Concern(fact, subject, effect: fact.effect ?? "", weight: weight)
+    private func concern(_ fact: ReleaseChange, _ subject: String, weight: ReleaseChange.Severity?) -> UpgradeIssue {
+        var concern = UpgradeIssue(fact, subject, effect: fact.effect ?? "", weight: weight)
         if mayBeOfKubeadm, let own = fact.withKubeadm {
-            concern.fix = "\(Message(own.remedy)): \(command: Message(own.command))"
+            concern.fix = "\(LocalizableMessage(own.remedy)): \(command: LocalizableMessage(own.command))"
         }
         return concern
     }
@@ -103,7 +103,7 @@ package struct ReleaseCheck: Sendable {
         component == "kubelet" ? true : servers.isEmpty || servers.contains(node.name)
     }
 
-    private func concern(of node: Node, _ match: Match, to new: Int, _ handled: (String) -> Bool) -> Concern {
+    private func concern(of node: Node, _ match: Match, to new: Int, _ handled: (String) -> Bool) -> UpgradeIssue {
         let (fact, argument) = (match.fact, match.argument)
         let place = argument.node.map { "on \($0)" } ?? argument.source.map { "in \($0)" } ?? "on \(node.name)"
         let subject = "\(argument.component) \(place) has \(fact.shown(argument))"
@@ -115,12 +115,12 @@ package struct ReleaseCheck: Sendable {
             } ?? false
         if isTakenOut, let cleaner = fact.cleaner {
             let effect = "the program does not know it; kubeadm takes it out with 1.\(cleaner)"
-            return Concern(fact, subject, effect: effect, weight: .informs, fix: "nothing to do with kubeadm")
+            return UpgradeIssue(fact, subject, effect: effect, weight: .informs, fix: "nothing to do with kubeadm")
         }
         let isHandled = fact.kind != .gate && handled(argument.name)
         let origin = argument.source ?? origins[[fact.name, argument.component]]
         let file = origin.map { " (it stands in \($0))" } ?? ""
-        return Concern(
+        return UpgradeIssue(
             fact,
             subject,
             effect: fact.effect ?? fact.usualEffect,
@@ -131,12 +131,12 @@ package struct ReleaseCheck: Sendable {
 
     /// kubeadm writes an argument on each node that it joins, and takes it out in one release only. Where nobody has looked at
     /// the node, it is taken to be there.
-    private func skippedCleaners(_ node: Node, _ old: Int?, _ new: Int, _ handled: (String) -> Bool) -> [Concern] {
+    private func skippedCleaners(_ node: Node, _ old: Int?, _ new: Int, _ handled: (String) -> Bool) -> [UpgradeIssue] {
         guard cluster.evidence.isOfKubeadm, let old, !cluster.evidence.seenNodes.contains(node.name) else { return [] }
         return table.cleaned.filter { $0.minor > old && $0.minor < new }.map { fact in
             let argument = fact.when?.argument ?? fact.name
             let subject = "\(node.name) goes from 1.\(old) to 1.\(new) in one step with the argument \(argument)"
-            return Concern(fact, subject, effect: fact.effect ?? "", weight: handled(argument) ? .informs : nil)
+            return UpgradeIssue(fact, subject, effect: fact.effect ?? "", weight: handled(argument) ? .informs : nil)
         }
     }
 }
@@ -145,21 +145,21 @@ package struct ReleaseCheck: Sendable {
 
 extension ReleaseCheck {
     /// Whether all holds that the fact asks of a node.
-    private func isMet(_ fact: ReleaseFact, by node: Node, _ old: Int?, _ new: Int) -> Bool {
+    private func isMet(_ fact: ReleaseChange, by node: Node, _ old: Int?, _ new: Int) -> Bool {
         if fact.component == "kubeadm", !mayBeOfKubeadm { return false }
         guard let when = fact.when else { return true }
         if let runtime = when.runtime {
             guard node.containerRuntime.hasPrefix("\(runtime)://") else { return false }
             if let before = when.before {
                 let text = node.containerRuntime.dropFirst(runtime.count + 3)
-                guard let version = Version(text), let limit = ReleaseFact.version(before), version < limit else {
+                guard let version = Version(text), let limit = ReleaseChange.version(before), version < limit else {
                     return false
                 }
             }
         }
         if when.devices == true, node.allocatable.extended.keys.allSatisfy({ !$0.contains("/") }) { return false }
         if let kernel = when.kernel {
-            guard let version = node.kernel, let limit = ReleaseFact.version(kernel), version < limit else {
+            guard let version = node.kernel, let limit = ReleaseChange.version(kernel), version < limit else {
                 return false
             }
         }
@@ -177,14 +177,14 @@ extension ReleaseCheck {
     }
 
     /// A release without a patch stands for the newest patch. Once a member has the fact's minor, the others have to follow.
-    private func hasOldBuiltInMember(_ node: Node, _ fact: ReleaseFact, _ fixedIn: [Version]) -> Bool {
+    private func hasOldBuiltInMember(_ node: Node, _ fact: ReleaseChange, _ fixedIn: [Version]) -> Bool {
         guard let release = builtInMembers[node.name], release.distribution?.key == fact.component else { return false }
         return release.patch != nil && !fixedIn.contains(where: release.reaches)
             && builtInMembers.values.allSatisfy { $0.minor < fact.minor }
     }
 
     /// What of the node is meant, and how sure that is. Nil where the node is not concerned.
-    private func subject(of fact: ReleaseFact, _ node: Node) -> (text: String, weight: ReleaseFact.Weight?)? {
+    private func subject(of fact: ReleaseChange, _ node: Node) -> (text: String, weight: ReleaseChange.Severity?)? {
         guard let when = fact.when else { return nil }
         if when.cgroups != nil { return controlGroups(of: node, fact) }
         if when.runtime != nil { return ("\(node.name) runs \(node.containerRuntime)", nil) }
@@ -194,7 +194,7 @@ extension ReleaseCheck {
         return ("\(node.name) does not stop on its way", nil)
     }
 
-    private func controlGroups(of node: Node, _ fact: ReleaseFact) -> (String, ReleaseFact.Weight?)? {
+    private func controlGroups(of node: Node, _ fact: ReleaseChange) -> (String, ReleaseChange.Severity?)? {
         func states(_ name: String, _ value: String) -> Bool {
             [node.name, ""].contains { place in
                 arguments[place, default: []].contains { $0.name == name && $0.value == value }
@@ -204,12 +204,12 @@ extension ReleaseCheck {
         if cluster.evidence.seenNodes.contains(node.name) {
             return states(ComponentArgument.controlGroups, "1") ? ("\(node.name) has cgroup v1", nil) : nil
         }
-        guard ControlGroups.areOld(on: node.systemImage) else { return nil }
+        guard CgroupDefaults.areOld(on: node.systemImage) else { return nil }
         return ("\(node.name) runs \(node.systemImage), which has cgroup v1 unless it is told otherwise", .warns)
     }
 }
 
-extension Distribution {
+extension KubernetesDistribution {
     /// As the tables call it: `k3s`.
     var key: String { name.lowercased() }
 }
@@ -230,7 +230,7 @@ extension Cluster {
     }
 }
 
-extension ReleaseFact {
+extension ReleaseChange {
     /// What happens where nothing else is stated.
     fileprivate var usualEffect: String {
         switch kind {

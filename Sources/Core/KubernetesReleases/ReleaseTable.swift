@@ -3,25 +3,25 @@ import Foundation
 
 /// All facts of all releases, and the ways to find those that an argument or an object is about.
 package struct ReleaseTable: Sendable {
-    package let facts: [ReleaseFact]
+    package let facts: [ReleaseChange]
     /// By the name of the argument, or the last part of a path in a configuration file.
-    private let arguments: [String: [ReleaseFact]]
-    private let gates: [String: [ReleaseFact]]
-    private let apis: [APIVersion: ReleaseFact]
+    private let arguments: [String: [ReleaseChange]]
+    private let gates: [String: [ReleaseChange]]
+    private let apis: [APIVersion: ReleaseChange]
     /// About paths, whatever argument names them.
-    private let paths: [ReleaseFact]
+    private let paths: [ReleaseChange]
     /// By the kind of volume, the oldest minor first.
-    private let volumes: [String: [ReleaseFact]]
+    private let volumes: [String: [ReleaseChange]]
     /// What kubeadm writes on nodes, and takes out in one release only.
-    let cleaned: [ReleaseFact]
+    let cleaned: [ReleaseChange]
     /// About a node itself.
-    package let ofNodes: [ReleaseFact]
+    package let ofNodes: [ReleaseChange]
     /// About pods and other objects, and what is told of every upgrade.
-    package let ofObjects: [ReleaseFact]
+    package let ofObjects: [ReleaseChange]
     /// The last minor whose code was read. Every release removes feature gates; rows of later ones are only announcements.
     package let lastKnownMinor: Int
 
-    package static let kubernetes = ReleaseTable(read([ReleaseFact].self, from: PackageResources.kubernetes_json))
+    package static let kubernetes = ReleaseTable(read([ReleaseChange].self, from: PackageResources.kubernetes_json))
 
     /// The tables are a part of the program, and its tests read each row.
     static func read<Rows: Decodable>(_ type: Rows.Type, from json: [UInt8]) -> Rows {
@@ -32,7 +32,7 @@ package struct ReleaseTable: Sendable {
         }
     }
 
-    init(_ facts: [ReleaseFact]) {
+    init(_ facts: [ReleaseChange]) {
         self.facts = facts
         arguments = Dictionary(grouping: facts.filter { $0.argument != nil }) { $0.argument ?? "" }
         gates = Dictionary(grouping: facts.filter { $0.kind == .gate && $0.when == nil }, by: \.name)
@@ -46,10 +46,10 @@ package struct ReleaseTable: Sendable {
     }
 
     /// Nil for a minor that the table knows.
-    package func missedCheck(for minor: Int) -> MissedCheck? {
+    package func missedCheck(for minor: Int) -> CheckSkippedForMissingData? {
         if minor <= lastKnownMinor { return nil }
         let last = "1.\(lastKnownMinor)"
-        return MissedCheck(
+        return CheckSkippedForMissingData(
             "what later releases of Kubernetes remove",
             because: "this Evenkeel knows releases up to \(last)",
             fix: "use a newer Evenkeel, or read the release notes of Kubernetes yourself"
@@ -57,7 +57,7 @@ package struct ReleaseTable: Sendable {
     }
 
     /// The fact that takes away a version of the API; nil for one that every release serves.
-    package func removal(of api: APIVersion) -> ReleaseFact? { apis[api] }
+    package func removal(of api: APIVersion) -> ReleaseChange? { apis[api] }
 
     /// The minor of etcd that this minor of Kubernetes brings, by its row `etcd VERSION`. The patch is given as 0, because earlier
     /// patches of Kubernetes bring older ones than the row names.
@@ -73,10 +73,10 @@ package struct ReleaseTable: Sendable {
     package var volumeKinds: [String] { volumes.keys.sorted() }
 
     /// What takes a kind of volumes away, the oldest minor first.
-    package func removals(ofVolume kind: String) -> [ReleaseFact] { volumes[kind] ?? [] }
+    package func removals(ofVolume kind: String) -> [ReleaseChange] { volumes[kind] ?? [] }
 
     /// What releases hold against an argument, whatever their minor.
-    package func facts(about argument: ComponentArgument) -> [ReleaseFact] {
+    package func facts(about argument: ComponentArgument) -> [ReleaseChange] {
         var found = paths.filter { $0.isAbout(argument) }
         // A path is known by its end, as `kms.apiVersion`.
         let parts = argument.name.split(separator: ".")
@@ -95,7 +95,7 @@ package struct ReleaseTable: Sendable {
     }
 }
 
-extension ReleaseFact {
+extension ReleaseChange {
     /// The argument by which it is found; nil where it is about something else.
     fileprivate var argument: String? {
         if let argument = when?.argument { return argument }
@@ -126,7 +126,7 @@ extension ReleaseFact {
             return !(when.beside ?? []).contains { argument.value.hasPrefix($0) }
         }
         if let before = when.before {
-            guard let version = Version(argument.value), let limit = ReleaseFact.version(before) else { return false }
+            guard let version = Version(argument.value), let limit = ReleaseChange.version(before) else { return false }
             return version < limit
         }
         return true
@@ -145,7 +145,7 @@ extension ReleaseFact {
     static func version(_ text: String) -> Version? { Version(text.contains(".") ? text : "\(text).0") }
 }
 
-extension ReleaseFact.Condition {
+extension ReleaseChange.Condition {
     fileprivate var isOfNodes: Bool {
         argument == nil && (runtime ?? kernel ?? member) != nil || cgroups != nil || servers != nil || from != nil
     }

@@ -25,15 +25,15 @@ package struct Finding: Hashable, Sendable {
     /// The workload whose users may notice.
     package var workload: WorkloadID?
     /// How long that workload is down, as none of its pods serves meanwhile: `for 2 min to 13 min`. Nil if others stand in.
-    package var outage: Message?
+    package var outage: LocalizableMessage?
     /// What a release takes away or demands, if it is about that.
-    package var fact: FactReference?
+    package var fact: ReleaseChangeID?
     /// Of a node that waits for the control plane: the control-plane nodes that cannot be upgraded.
     package var waitsFor: [String] = []
     /// What is wrong, with its numbers.
-    package var problem: Message
+    package var problem: LocalizableMessage
     /// What to do about it.
-    package var advice: Message
+    package var advice: LocalizableMessage
 
     package init(
         rule: Rule,
@@ -44,10 +44,10 @@ package struct Finding: Hashable, Sendable {
         budget: BudgetID? = nil,
         subject: String? = nil,
         workload: WorkloadID? = nil,
-        outage: Message? = nil,
-        fact: FactReference? = nil,
-        message: Message,
-        fix: Message
+        outage: LocalizableMessage? = nil,
+        fact: ReleaseChangeID? = nil,
+        message: LocalizableMessage,
+        fix: LocalizableMessage
     ) {
         self.subject = subject
         self.workload = workload

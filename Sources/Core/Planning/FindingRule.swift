@@ -138,11 +138,11 @@ package struct FindingHeadline: Hashable, Sendable {
     /// What is counted.
     private var noun: String
     /// What is wrong with one of them.
-    private var one: Message
+    private var one: LocalizableMessage
     /// And with several, where that is said in other words.
-    private var many: Message?
+    private var many: LocalizableMessage?
 
-    private init(_ noun: String, _ one: Message, _ many: Message? = nil) {
+    private init(_ noun: String, _ one: LocalizableMessage, _ many: LocalizableMessage? = nil) {
         (self.noun, self.one, self.many) = (noun, one, many)
     }
 
@@ -150,7 +150,7 @@ package struct FindingHeadline: Hashable, Sendable {
     package var countsPods: Bool { noun.hasSuffix("pod") }
 
     /// - Parameter terms: what the readers call things.
-    package func text(_ count: Int, in terms: Terms = Terms()) -> Message {
+    package func text(_ count: Int, in terms: OrchestratorWording = OrchestratorWording()) -> LocalizableMessage {
         terms.own("\(count, noun) \(count == 1 ? one : many ?? one)")
     }
 

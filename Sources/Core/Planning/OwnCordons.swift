@@ -26,7 +26,7 @@ extension Waiver {
     }
 }
 
-extension Policy {
+extension MaintenancePolicy {
     /// The waivers for own cordons that are still on their nodes, with the same owner.
     ///
     /// - Parameter cluster: as it was read, with the owners of its cordons.

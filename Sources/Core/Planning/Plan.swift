@@ -2,8 +2,8 @@ package import ClusterModel
 
 /// A whole campaign: which nodes leave service together, in which order, and where their pods can go meanwhile.
 package struct Plan: Hashable, Sendable {
-    package var campaign: Campaign
-    package var policy: Policy
+    package var campaign: PlanRequest
+    package var policy: MaintenancePolicy
     /// What runs on each node, whole, so that a run does what was planned and nothing else.
     package var playbook: AttachedPlaybook?
     /// When the cluster was read.
@@ -14,20 +14,20 @@ package struct Plan: Hashable, Sendable {
     package var nodeUIDs: [String: String]
     package var waves: [Wave]
     package var findings: [Finding]
-    package var bounds: Bounds
+    package var bounds: PlanCostLowerBounds
     /// How long a run takes, where somebody has reckoned it.
     package var estimate: TimeEstimate?
 
     package init(
-        campaign: Campaign,
-        policy: Policy,
+        campaign: PlanRequest,
+        policy: MaintenancePolicy,
         playbook: AttachedPlaybook? = nil,
         createdAt: Instant,
         namesReplacedAt: Instant? = nil,
         nodeUIDs: [String: String] = [:],
         waves: [Wave],
         findings: [Finding],
-        bounds: Bounds,
+        bounds: PlanCostLowerBounds,
         estimate: TimeEstimate? = nil
     ) {
         self.campaign = campaign
@@ -57,8 +57,8 @@ package struct Plan: Hashable, Sendable {
 
     package var obstacles: [Finding] { findings.filter { $0.severity == .obstacle } }
 
-    package var totals: Totals {
-        Totals(
+    package var totals: PlanTotals {
+        PlanTotals(
             waves: waves.count,
             rounds: waves.reduce(0) { $0 + $1.rounds },
             evictions: waves.reduce(0) { $0 + $1.moves.count },
@@ -75,9 +75,9 @@ package struct Wave: Hashable, Sendable {
     package var rounds: Int
     package var nodes: [String]
     /// Every pod that the wave evicts, and a place for it: the witness.
-    package var moves: [Move]
+    package var moves: [PlannedMove]
     /// Which budgets the wave spends, and how much of them.
-    package var budgets: [BudgetUse]
+    package var budgets: [WaveDisruptionBudgetUsage]
     /// The version that this wave brings its nodes to; nil where the campaign upgrades nothing.
     package var version: Version?
     /// A canary: watched for the policy's soak time before the next wave.
@@ -92,8 +92,8 @@ package struct Wave: Hashable, Sendable {
         number: Int,
         rounds: Int,
         nodes: [String],
-        moves: [Move],
-        budgets: [BudgetUse] = [],
+        moves: [PlannedMove],
+        budgets: [WaveDisruptionBudgetUsage] = [],
         version: Version? = nil,
         isCanary: Bool = false,
         reason: String = ""
@@ -110,7 +110,7 @@ package struct Wave: Hashable, Sendable {
 }
 
 /// A pod that is evicted and a node where it fits.
-package struct Move: Hashable, Sendable {
+package struct PlannedMove: Hashable, Sendable {
     package var pod: PodID
     package var from: String
     /// The node it came from where the pod has no other place and waits for its own node's return.
@@ -124,7 +124,7 @@ package struct Move: Hashable, Sendable {
 }
 
 /// How much of a budget a wave spends.
-package struct BudgetUse: Hashable, Sendable {
+package struct WaveDisruptionBudgetUsage: Hashable, Sendable {
     /// A budget's `NAMESPACE/NAME`, or the workload the policy's default budget stands for, and how many others share it.
     package var budget: String
     package var evictions: Int
@@ -142,7 +142,7 @@ package struct BudgetUse: Hashable, Sendable {
 }
 
 /// What no plan for the same campaign can do with less of.
-package struct Bounds: Hashable, Sendable, Codable {
+package struct PlanCostLowerBounds: Hashable, Sendable, Codable {
     package var waves: Int
     package var rounds: Int
     package var evictions: Int
@@ -154,7 +154,7 @@ package struct Bounds: Hashable, Sendable, Codable {
     }
 }
 
-package struct Totals: Hashable, Sendable, Codable {
+package struct PlanTotals: Hashable, Sendable, Codable {
     package var waves: Int
     package var rounds: Int
     package var evictions: Int

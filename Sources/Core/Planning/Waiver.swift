@@ -47,7 +47,7 @@ extension Pod {
     }
 }
 
-extension Policy {
+extension MaintenancePolicy {
     /// Whether an obstacle of `rule` on any of `subjects` is waived at `moment`.
     package func waives(_ rule: Finding.Rule, subjects: [String], at moment: Instant) -> Bool {
         waivers.contains {

@@ -24,16 +24,16 @@ package struct NodeProgress: Hashable, Sendable {
     /// On which machine its last step ended; nil where that is not known.
     package internal(set) var machineID: String?
     /// The last reboot that a step has brought; nil where none has.
-    var boot: Boot?
+    var boot: RebootRecord?
     /// The end of its last step or undo; nil if there was none.
     var lastStep: StepEnd?
-    package internal(set) var podProof = PodProof.notNeeded
+    package internal(set) var podProof = PodStartCheck.notNeeded
     /// The node has failed the checks after its maintenance, and has not passed them since.
     var hasFailedVerification = false
     /// The node was uncordoned after its maintenance, and then started no pod.
     package internal(set) var hasFailedInService = false
     /// What it had ready before it left service; nil where that is not known.
-    package var fitness: NodeFitness?
+    package var fitness: NodeReadiness?
     /// When the present phase began.
     package var since = Instant(milliseconds: 0)
     /// Pods the API server has agreed to let go and that are still there, by UID.
@@ -58,7 +58,7 @@ package struct NodeProgress: Hashable, Sendable {
     var skipCode: SkipCode?
 
     /// What tells whether the node has reported since its machine came up.
-    struct Boot: Hashable, Sendable {
+    struct RebootRecord: Hashable, Sendable {
         /// As the machine calls it.
         var id: String
         var at: Instant
@@ -75,7 +75,7 @@ package struct NodeProgress: Hashable, Sendable {
     }
 
     /// Whether a pod has started on the node since its last step.
-    package enum PodProof: Hashable, Sendable {
+    package enum PodStartCheck: Hashable, Sendable {
         /// No step has run.
         case notNeeded
         case probeIsDue
@@ -122,7 +122,7 @@ package struct NodeProgress: Hashable, Sendable {
     }
 
     /// The part of the fold that concerns nothing but this node.
-    mutating func apply(_ event: Event, at instant: Instant) {
+    mutating func apply(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .measured(_, let fitness): self.fitness = fitness
         case .evictionAdmitted(_, let pod, let uid), .deletionAdmitted(_, let pod, let uid, _):

@@ -44,7 +44,8 @@ package struct SkipReason: Hashable, Sendable {
     fileprivate static let unreachablePrefix = "stays in service, as nothing can be done on it: "
 
     package static func held(until end: Instant?) -> SkipReason {
-        let text = "is to stay in service\(end.map { " until \($0)" } ?? ""), by its annotation \(Hold.annotation)"
+        let text =
+            "is to stay in service\(end.map { " until \($0)" } ?? ""), by its annotation \(MaintenanceHold.annotation)"
         return SkipReason(code: .other, text: text)
     }
 }
@@ -81,8 +82,8 @@ package enum SkipCode: String, Hashable, Sendable, Codable {
     package var leavesNothingToDo: Bool { [.gone, .notNeeded, .atVersion].contains(self) }
 }
 
-extension Event {
-    package static func skipped(node: String, because reason: SkipReason) -> Event {
+extension RunEvent {
+    package static func skipped(node: String, because reason: SkipReason) -> RunEvent {
         .skipped(node: node, reason: reason.text, code: reason.code)
     }
 }

@@ -2,18 +2,18 @@ import Foundation
 
 /// Asks servers over HTTP/1.1, by libcurl. Connections are kept for the next request that goes the same way.
 package struct HTTPClient: Sendable {
-    package var way: HTTPWay
+    package var way: HTTPOptions
 
-    package init(_ way: HTTPWay = HTTPWay()) { self.way = way }
+    package init(_ way: HTTPOptions = HTTPOptions()) { self.way = way }
 
     /// Sends a request and reads the whole answer.
     ///
     /// - Parameter size: how many bytes the answer may have.
     /// - Throws: ``HTTPTrouble``.
-    package func exchange(_ request: HTTPRequest, upTo size: Int = 512 << 20) async throws -> HTTPAnswer {
+    package func exchange(_ request: HTTPRequest, upTo size: Int = 512 << 20) async throws -> HTTPResponse {
         try await transfer(request, .whole(limit: size)) { transfer in
             let head = try await transfer.head()
-            return HTTPAnswer(head: head, bytes: try await transfer.rest())
+            return HTTPResponse(head: head, bytes: try await transfer.rest())
         }
     }
 
@@ -22,7 +22,7 @@ package struct HTTPClient: Sendable {
     /// - Throws: ``HTTPTrouble``.
     package func stream<Value>(
         _ request: HTTPRequest,
-        _ body: (HTTPHead, HTTPBody) async throws -> Value
+        _ body: (HTTPStatusAndHeaders, HTTPBodyStream) async throws -> Value
     ) async throws -> Value {
         let start = ContinuousClock.now
         return try await transfer(request, .pieces) { transfer in
@@ -35,7 +35,7 @@ package struct HTTPClient: Sendable {
                     duration: start.duration(to: .now)
                 )
             }
-            return try await body(head, HTTPBody(transfer: transfer))
+            return try await body(head, HTTPBodyStream(transfer: transfer))
         }
     }
 
@@ -57,25 +57,25 @@ package struct HTTPClient: Sendable {
         do {
             try await transfer(HTTPRequest(.GET, url, limit: limit), .approval) { try await $0.end() }
             return false
-        } catch let trouble as HTTPTrouble {
+        } catch let trouble as HTTPError {
             return trouble == .tls(.identityRefused)
         }
     }
 
     private func transfer<Value>(
         _ request: HTTPRequest,
-        _ want: Transfer.Want,
-        _ body: (Transfer) async throws -> Value
+        _ want: HTTPTransfer.Mode,
+        _ body: (HTTPTransfer) async throws -> Value
     ) async throws -> Value {
         guard ["http://", "https://"].contains(where: { request.url.lowercased().hasPrefix($0) }) else {
-            throw HTTPTrouble.badURL(request.url)
+            throw HTTPError.badURL(request.url)
         }
         if case .machine(let file?) = way.trust, !FileManager.default.isReadableFile(atPath: file) {
-            throw HTTPTrouble.unusable("\(file) cannot be read")
+            throw HTTPError.unusable("\(file) cannot be read")
         }
-        let transfer = Transfer(request, way, want)
-        Engine.shared.order(.begin(transfer))
-        defer { Engine.shared.order(.drop(transfer)) }
+        let transfer = HTTPTransfer(request, way, want)
+        CurlThread.shared.order(.begin(transfer))
+        defer { CurlThread.shared.order(.drop(transfer)) }
         let start = ContinuousClock.now
         func log(_ error: (any Error)?) {
             let event = request.logLabel.isWatch ? "watch-ended" : "request"
@@ -99,8 +99,8 @@ package struct HTTPClient: Sendable {
 }
 
 /// An answer's bytes as they arrive.
-package struct HTTPBody: Sendable {
-    let transfer: Transfer
+package struct HTTPBodyStream: Sendable {
+    let transfer: HTTPTransfer
 
     /// Some more of them; nil after the last.
     ///

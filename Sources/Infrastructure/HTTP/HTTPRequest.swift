@@ -35,15 +35,15 @@ package struct HTTPRequest: Sendable {
 }
 
 /// How an answer begins.
-package struct HTTPHead: Hashable, Sendable {
+package struct HTTPStatusAndHeaders: Hashable, Sendable {
     package var status = 0
     /// By name in lower case; of several with one name the last.
     package var headers: [String: String] = [:]
 }
 
 /// An answer that was read to its end.
-package struct HTTPAnswer: Hashable, Sendable {
-    package var head: HTTPHead
+package struct HTTPResponse: Hashable, Sendable {
+    package var head: HTTPStatusAndHeaders
     package var bytes: [UInt8]
 
     package var status: Int { head.status }

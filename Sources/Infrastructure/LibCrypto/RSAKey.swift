@@ -61,7 +61,7 @@ package struct RSAKey: Sendable {
             return nil
         }
         self.secret = secret
-        modulus = ECDSANumbers.bytes(of: RSA_get0_n(rsa))
-        exponent = ECDSANumbers.bytes(of: RSA_get0_e(rsa))
+        modulus = ECDSASignature.bytes(of: RSA_get0_n(rsa))
+        exponent = ECDSASignature.bytes(of: RSA_get0_e(rsa))
     }
 }

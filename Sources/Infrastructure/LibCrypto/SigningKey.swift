@@ -105,7 +105,7 @@ package struct SigningKey: Sendable, Hashable {
 }
 
 /// An ECDSA signature's two numbers.
-package struct ECDSANumbers {
+package struct ECDSASignature {
     /// Highest byte first, without leading zeros.
     package let r: [UInt8]
     package let s: [UInt8]

@@ -21,11 +21,16 @@ extension SSHConnection {
         timeouts: SSHTimeouts = SSHTimeouts(),
         retry: SSHRetryPolicy = SSHRetryPolicy(),
         through jump: SSHConnection? = nil,
-        program: SSHProgram? = .installed,
+        program: OpenSSHProgram? = .installed,
         on group: any EventLoopGroup
     ) async throws -> SSHConnection {
-        let login = try Credentials(credentials)
-        let route = Route(endpoint: endpoint, timeouts: timeouts, jump: jump, loop: jump?.loop ?? group.next())
+        let login = try LoadedSSHCredentials(credentials)
+        let route = SSHConnectionRoute(
+            endpoint: endpoint,
+            timeouts: timeouts,
+            jump: jump,
+            loop: jump?.loop ?? group.next()
+        )
         let log = SSHLog(endpoint: endpoint, node: node)
         var attempt = 1
         while true {
@@ -46,10 +51,10 @@ extension SSHConnection {
     }
 
     private static func dial(
-        _ route: Route,
-        login: Credentials,
+        _ route: SSHConnectionRoute,
+        login: LoadedSSHCredentials,
         hostKeys: HostKeyPolicy,
-        program: SSHProgram?
+        program: OpenSSHProgram?
     ) async throws -> SSHConnection {
         do {
             return try await dial(route, login: login, hostKeys: hostKeys, isAlone: program == nil)
@@ -63,15 +68,15 @@ extension SSHConnection {
     ///
     /// - Parameter isAlone: whether nothing else could ask the server for a key that libssh2 cannot ask for.
     private static func dial(
-        _ route: Route,
-        login: Credentials,
+        _ route: SSHConnectionRoute,
+        login: LoadedSSHCredentials,
         hostKeys: HostKeyPolicy,
         isAlone: Bool
     ) async throws -> SSHConnection {
         let endpoint = route.endpoint
         let known = hostKeys.knownHosts.server(host: endpoint.listedHost, port: endpoint.listedPort)
         let engine = try await route.open { loop in
-            SessionEngine(endpoint: endpoint, session: try Session(known, isAlone: isAlone), loop: loop)
+            SSHSessionDriver(endpoint: endpoint, session: try LibSSH2Session(known, isAlone: isAlone), loop: loop)
         }
         let connection = try await route.loop.submit { SSHConnection(engine.value) }.get()
         do {
@@ -87,9 +92,9 @@ extension SSHConnection {
         }
     }
 
-    private func handshake(limit: Duration) async throws -> HostKey {
+    private func handshake(limit: Duration) async throws -> SSHPublicKey {
         try await perform { [endpoint] engine, promise in
-            let operation = SetupOperation(promise) { session in
+            let operation = SSHSetupOperation(promise) { session in
                 if let gap = session.findGap() { return .done(.failure(.noCommonAlgorithm(endpoint, gap))) }
                 return session.handshake().map { .success($0) }
             } explain: { failure, _ in
@@ -104,8 +109,8 @@ extension SSHConnection {
     }
 }
 
-extension Step {
-    func map<Other>(_ transform: (Value) -> Other) -> Step<Other> {
+extension NonBlockingResult {
+    func map<Other>(_ transform: (Value) -> Other) -> NonBlockingResult<Other> {
         switch self {
         case .done(let value): .done(transform(value))
         case .later: .later

@@ -8,7 +8,7 @@ import Synchronization
 /// does not close it: call ``close()``.
 package final class SSHConnection: Sendable {
     package let endpoint: SSHEndpoint
-    let engine: NIOLoopBound<SessionEngine>
+    let engine: NIOLoopBound<SSHSessionDriver>
     let loop: any EventLoop
     private let closed: EventLoopFuture<Void>
     private let isClosed = Atomic<Bool>(false)
@@ -19,7 +19,7 @@ package final class SSHConnection: Sendable {
     /// To be made on the engine's event loop.
     ///
     /// - Parameter closed: fulfilled when nothing is left of the connection, where that is more than the engine.
-    init(_ engine: SessionEngine, closed: EventLoopFuture<Void>? = nil) {
+    init(_ engine: SSHSessionDriver, closed: EventLoopFuture<Void>? = nil) {
         self.endpoint = engine.endpoint
         self.loop = engine.loop
         self.engine = NIOLoopBound(engine, eventLoop: engine.loop)
@@ -63,7 +63,7 @@ package final class SSHConnection: Sendable {
         let id = nextID()
         return try await perform { [endpoint] engine, promise in
             engine.start(
-                Command(id: id, endpoint: endpoint, request: request, promise: promise),
+                RemoteCommandJob(id: id, endpoint: endpoint, request: request, promise: promise),
                 limit: timeout,
                 timeout: timeout.map { SSHError.commandTimedOut(endpoint, after: $0) }
             )
@@ -107,8 +107,8 @@ package final class SSHConnection: Sendable {
 
     /// Starts work on the event loop and waits for its value. `onCancel` runs there, and always after the start.
     func perform<Value: Sendable>(
-        _ start: @escaping @Sendable (SessionEngine, EventLoopPromise<Value>) -> Void,
-        onCancel: @escaping @Sendable (SessionEngine) -> Void
+        _ start: @escaping @Sendable (SSHSessionDriver, EventLoopPromise<Value>) -> Void,
+        onCancel: @escaping @Sendable (SSHSessionDriver) -> Void
     ) async throws -> Value {
         let promise = loop.makePromise(of: Value.self)
         let engine = engine

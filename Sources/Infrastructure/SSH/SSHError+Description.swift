@@ -131,7 +131,7 @@ extension SSHError: CustomStringConvertible {
     }
 }
 
-extension SSHTransferProblem {
+extension SSHTransferError {
     fileprivate var text: String {
         switch self {
         case .noSuchFile: "there is no such file or folder; check the path"

@@ -1,7 +1,7 @@
 // Everything that can go wrong between here and a command's result.
 
 /// A phase of setting up a connection that can time out.
-package enum SSHPhase: String, Sendable, Equatable {
+package enum SSHConnectionPhase: String, Sendable, Equatable {
     case connect = "the TCP connection"
     case banner = "the server's banner"
     case keyExchange = "the key exchange"
@@ -18,22 +18,22 @@ package enum SSHError: Error, Equatable, Sendable {
     /// The way out of this machine failed, such as a ProxyCommand, which says nothing of the server.
     case notDialled(SSHEndpoint, reason: String)
     /// A phase took longer than its limit.
-    case timedOut(SSHEndpoint, SSHPhase, after: Duration)
+    case timedOut(SSHEndpoint, SSHConnectionPhase, after: Duration)
     /// The server accepted the connection and dropped it before its banner, as a busy sshd does.
     case noBanner(SSHEndpoint)
     /// libssh2 has no algorithm of a kind that the server accepts, and there is no program `ssh` to do it.
-    case noCommonAlgorithm(SSHEndpoint, AlgorithmGap)
+    case noCommonAlgorithm(SSHEndpoint, SSHAlgorithmMismatch)
     /// The server broke the protocol, or the program `ssh` could not agree with it.
     case handshakeFailed(SSHEndpoint, reason: String)
 
     /// The server is not in the list of known hosts, or only with keys of other types.
     case hostKeyUnknown(SSHEndpoint, type: String, fingerprint: String, listedTypes: [String], source: String)
     /// The server shows another key than the one listed.
-    case hostKeyMismatch(SSHEndpoint, type: String, fingerprint: String, expected: [KnownHosts.Pin])
+    case hostKeyMismatch(SSHEndpoint, type: String, fingerprint: String, expected: [KnownHosts.ListedKey])
     /// The server shows a key that is listed as revoked.
-    case hostKeyRevoked(SSHEndpoint, KnownHosts.Pin)
+    case hostKeyRevoked(SSHEndpoint, KnownHosts.ListedKey)
     /// The server is known only through a certificate authority.
-    case hostCertificateUnsupported(SSHEndpoint, KnownHosts.Pin)
+    case hostCertificateUnsupported(SSHEndpoint, KnownHosts.ListedKey)
     /// A new server's key could not be written down.
     case hostKeyNotRecorded(SSHEndpoint, fingerprint: String, reason: String)
 
@@ -63,7 +63,7 @@ package enum SSHError: Error, Equatable, Sendable {
     /// A file on this side.
     case fileUnreadable(path: String, reason: String)
     /// A file on the server could not be written or read.
-    case transferFailed(SSHEndpoint, path: String, SSHTransferProblem)
+    case transferFailed(SSHEndpoint, path: String, SSHTransferError)
     /// The server was silent, or the file did not grow.
     case transferStalled(SSHEndpoint, after: Duration)
 

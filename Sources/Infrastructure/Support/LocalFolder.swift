@@ -14,24 +14,24 @@ package enum LocalFolder {
     /// skipped, as file managers leave such files on USB drives.
     ///
     /// - Throws: ``Objection`` for a folder that is missing, unreadable, empty or too large.
-    package static func files(in folder: String) throws(Objection) -> [String] {
-        guard exists(at: folder) else { throw Objection("\(folder) is no folder on this machine: check the path") }
+    package static func files(in folder: String) throws(UserError) -> [String] {
+        guard exists(at: folder) else { throw UserError("\(folder) is no folder on this machine: check the path") }
         var (files, waiting, count) = ([String](), [""], 0)
         while let prefix = waiting.popLast() {
             let names: [String]
             do { names = try FileManager.default.contentsOfDirectory(atPath: "\(folder)/\(prefix)") } catch {
                 DebugLog.dropped(error)
-                throw Objection("\(folder)/\(prefix) cannot be read: check its permissions")
+                throw UserError("\(folder)/\(prefix) cannot be read: check its permissions")
             }
             count += names.count
             guard count <= maxEntries else {
-                throw Objection("\(folder) has more than \(maxEntries) files: is it the right folder?")
+                throw UserError("\(folder) has more than \(maxEntries) files: is it the right folder?")
             }
             for path in names.filter({ !$0.hasPrefix(".") }).map({ prefix + $0 }) {
                 if exists(at: "\(folder)/\(path)") { waiting.append("\(path)/") } else { files.append(path) }
             }
         }
-        guard !files.isEmpty else { throw Objection("\(folder) has no files: is it the right folder?") }
+        guard !files.isEmpty else { throw UserError("\(folder) has no files: is it the right folder?") }
         return files.sorted()
     }
 }

@@ -8,13 +8,13 @@ struct ReadinessTracker {
     /// Nodes that the journal shows as NotReady.
     private var recordedNotReady: Set<String> = []
 
-    mutating func apply(_ event: Event) {
+    mutating func apply(_ event: RunEvent) {
         if case .nodeNotReady(let node, _, _) = event { recordedNotReady.insert(node) }
         if case .nodeReadyAgain(let node) = event { recordedNotReady.remove(node) }
     }
 
     /// A node that is NotReady when it is first seen gets no event: it may be new, or was down before the run.
-    mutating func event(for node: Node, inMaintenance: Bool) -> Event? {
+    mutating func event(for node: Node, inMaintenance: Bool) -> RunEvent? {
         if node.ready {
             ready.insert(node.name)
             return recordedNotReady.contains(node.name) ? .nodeReadyAgain(node: node.name) : nil

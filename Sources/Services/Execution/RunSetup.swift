@@ -6,12 +6,12 @@ package import Rollout
 /// Everything a run needs to know before it begins.
 package struct RunSetup: Sendable {
     package var run: RunRecord
-    package var outline: RolloutOutline
-    package var jobs: [String: NodeJob]
+    package var outline: RunSpec
+    package var jobs: [String: NodePlaybookJob]
     /// How long a lease lasts that nobody renews.
     package var leaseDuration: Duration
     /// Who takes the run up; nil leaves no entry of it.
-    package var hand: RunHand?
+    package var hand: RunSession?
     /// Gives the campaign up in place of going on with it.
     package var abortsRun: Bool
     /// Who holds the lease: one name for each machine and journal; by default the run's.
@@ -30,10 +30,10 @@ package struct RunSetup: Sendable {
 
     package init(
         run: RunRecord,
-        outline: RolloutOutline,
-        jobs: [String: NodeJob],
+        outline: RunSpec,
+        jobs: [String: NodePlaybookJob],
         leaseDuration: Duration = .seconds(30),
-        hand: RunHand? = nil,
+        hand: RunSession? = nil,
         abortsRun: Bool = false,
         holder: String? = nil,
         takesOver: Bool = false,
@@ -65,8 +65,8 @@ package struct RunSetup: Sendable {
 }
 
 /// What is done on one node, and how it is reached.
-package struct NodeJob: Sendable {
-    package var target: NodeTarget
+package struct NodePlaybookJob: Sendable {
+    package var target: NodeSSHTarget
     /// Says whether anything is to be done on it; nil where there always is.
     package var needed: String?
     /// The scripts that check the machine before a run begins.
@@ -78,7 +78,7 @@ package struct NodeJob: Sendable {
     package var rebootTimeout: Duration
 
     package init(
-        target: NodeTarget,
+        target: NodeSSHTarget,
         needed: String? = nil,
         preparations: [PlaybookStep] = [],
         steps: [PlaybookStep],
@@ -141,7 +141,7 @@ extension ExecutionError: CustomStringConvertible {
             return
                 "the cluster keeps a copy of a run that this release cannot read, so another machine may have continued "
                 + "this run: nothing was changed; use the newest release of Evenkeel that works on this cluster"
-        case .leaseLost(let holder): return Fence.loss(to: holder)
+        case .leaseLost(let holder): return LeaseFence.loss(to: holder)
         }
     }
 }

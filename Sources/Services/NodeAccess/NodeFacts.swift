@@ -114,7 +114,7 @@ extension SSHNodeShell {
     /// Asks a node for its facts, as the user who logs in, and closes its connection.
     ///
     /// - Throws: ``SSHError``, or `CancellationError`.
-    package func facts(of node: NodeTarget, timeout: Duration = .seconds(30)) async throws -> NodeFacts {
+    package func facts(of node: NodeSSHTarget, timeout: Duration = .seconds(30)) async throws -> NodeFacts {
         // The login does not count to the clock's blur.
         _ = try await connection(to: node)
         let asked = time.now

@@ -18,7 +18,7 @@ extension SSHNodeShell {
         _ command: String,
         purpose: String = "run command",
         standardInput: [UInt8] = [],
-        on node: NodeTarget,
+        on node: NodeSSHTarget,
         timeout: Duration,
         outputLimit: Int = 1_048_576
     ) async throws -> SSHCommandResult {
@@ -43,12 +43,12 @@ extension SSHNodeShell {
     /// Tries to become root, as steps do.
     ///
     /// - Returns: why that fails, in one line, or nil.
-    package func rootProblem(_ node: NodeTarget) async throws -> String? {
+    package func rootProblem(_ node: NodeSSHTarget) async throws -> String? {
         let step = PlaybookStep(name: "become root", run: "true", timeout: Self.shortLimit)
         guard options.become(step, user: node.ssh.user) != .no else { return nil }
-        var work = StepWork(step: step, node: node, variables: [:], rebootTimeout: .zero)
+        var work = NodeStepContext(step: step, node: node, variables: [:], rebootTimeout: .zero)
         work.takesLock = false
-        let tail = OutputTail(secrets: options.allSecrets)
+        let tail = ScriptOutputTail(secrets: options.allSecrets)
         let end = try await executeAgainIfLost("true", work, tail)
         guard let failure = end.failure(limit: step.timeout) else { return nil }
         let words = tail.text.split(separator: "\n").last.map { " (\($0))" } ?? ""

@@ -10,7 +10,7 @@ extension SSHNodeShell {
     ///
     /// - Returns: the file's path and its text, which nothing else keeps.
     /// - Throws: ``SSHError``, or ``NodeFileError``.
-    package func text(ofFirst paths: [String], on node: NodeTarget) async throws -> (path: String, text: String) {
+    package func text(ofFirst paths: [String], on node: NodeSSHTarget) async throws -> (path: String, text: String) {
         let script = Self.reading(paths)
         let found = try await read(script, .no, on: node)
         if case .text(let path, let text) = found { return (path, text) }
@@ -31,18 +31,18 @@ extension SSHNodeShell {
     ///
     /// - Parameter onFailure: told why the node made no such connection.
     package func forward(
-        through node: NodeTarget,
+        through node: NodeSSHTarget,
         to host: String,
         port: Int,
         onFailure: @escaping @Sendable (any Error) -> Void
-    ) async throws -> SSHForwarding {
+    ) async throws -> SSHPortForwarding {
         try await reconnectingOnce(node) { connection in
             try await connection.forward(to: host, port: port, onFailure: onFailure)
         }
     }
 
     /// Whether the node's connection stands and a command runs over it.
-    package func answers(_ node: NodeTarget) async -> Bool {
+    package func answers(_ node: NodeSSHTarget) async -> Bool {
         guard let connection = present(node) else { return false }
         let result = await tryOrLog {
             try await connection.execute("true", purpose: "check connection", timeout: Self.signOfLife)
@@ -59,7 +59,7 @@ extension SSHNodeShell {
 
     private static func reading(_ paths: [String]) -> String {
         """
-        set -- \(paths.map(PlaybookScript.quoted).joined(separator: " "))
+        set -- \(paths.map(RemoteScriptRenderer.quoted).joined(separator: " "))
         found=
         for file; do
             if test -f "$file" && test -r "$file"; then
@@ -76,7 +76,7 @@ extension SSHNodeShell {
         """
     }
 
-    fileprivate enum Found {
+    fileprivate enum FileReadResult {
         case text(path: String, String)
         case unreadable(path: String)
         case missing
@@ -92,8 +92,12 @@ extension SSHNodeShell {
         }
     }
 
-    private func read(_ script: String, _ become: PlaybookScript.Become, on node: NodeTarget) async throws -> Found {
-        let (command, preamble) = PlaybookScript.invocation(become)
+    private func read(
+        _ script: String,
+        _ become: RemoteScriptRenderer.SudoMode,
+        on node: NodeSSHTarget
+    ) async throws -> FileReadResult {
+        let (command, preamble) = RemoteScriptRenderer.invocation(become)
         let result = try await reconnectingOnce(node) { connection in
             try await connection.execute(
                 command,

@@ -24,16 +24,16 @@ extension SSHNodeShell: ImagePuller {
         """
 
     /// Runs beside whatever else is done on the machine: no step waits for it.
-    package func pull(_ image: String, on node: NodeTarget) async throws -> PullOutcome {
+    package func pull(_ image: String, on node: NodeSSHTarget) async throws -> ImagePullOutcome {
         let step = PlaybookStep(name: "pull", run: Self.pull, timeout: Self.pullLimit)
-        let text = try PlaybookScript.render(Self.pull, environment: ["IMAGE": image], timeout: Self.pullLimit)
-        let (command, preamble) = PlaybookScript.invocation(options.become(step, user: node.ssh.user))
-        let tail = OutputTail(secrets: options.allSecrets)
+        let text = try RemoteScriptRenderer.render(Self.pull, environment: ["IMAGE": image], timeout: Self.pullLimit)
+        let (command, preamble) = RemoteScriptRenderer.invocation(options.become(step, user: node.ssh.user))
+        let tail = ScriptOutputTail(secrets: options.allSecrets)
         let result = try await connection(to: node).execute(
             command,
             purpose: "pull image",
             standardInput: preamble + text,
-            timeout: Self.pullLimit + PlaybookScript.killDelay + .seconds(5),
+            timeout: Self.pullLimit + RemoteScriptRenderer.killDelay + .seconds(5),
             outputLimit: 128,
             onOutput: { tail.append($0) }
         )

@@ -18,7 +18,7 @@ extension SSHNodeShell {
         /// Through which servers the nodes are reached, first to last.
         package var jumps: [SSHEndpoint]
         /// What is otherwise for some nodes, by their names.
-        package var ways: [String: Way] = [:]
+        package var ways: [String: NodeSSHRoute] = [:]
         /// The folder from which the files of uploads are seen.
         package var uploadFolder = "."
         /// How files are sent.
@@ -81,16 +81,18 @@ extension SSHNodeShell {
             self.clock = clock
         }
 
-        func way(to node: NodeTarget) -> Way {
+        func way(to node: NodeSSHTarget) -> NodeSSHRoute {
             ways[node.node]
-                ?? Way(
-                    pass: Pass(credentials: credentials, hostKeys: hostKeys),
-                    jumps: jumps.map { Stop(endpoint: $0, pass: Pass(credentials: credentials, hostKeys: hostKeys)) }
+                ?? NodeSSHRoute(
+                    pass: AuthOptions(credentials: credentials, hostKeys: hostKeys),
+                    jumps: jumps.map {
+                        JumpHostOptions(endpoint: $0, pass: AuthOptions(credentials: credentials, hostKeys: hostKeys))
+                    }
                 )
         }
 
         /// The node's address, with what its way says of the connection.
-        func endpoint(of node: NodeTarget) -> SSHEndpoint {
+        func endpoint(of node: NodeSSHTarget) -> SSHEndpoint {
             var endpoint = node.endpoint
             guard let way = ways[node.node] else { return endpoint }
             endpoint.hostKeyAlias = way.hostKeyAlias
@@ -100,14 +102,14 @@ extension SSHNodeShell {
         }
 
         /// How a step's scripts run.
-        func become(_ step: PlaybookStep, user: String) -> PlaybookScript.Become {
+        func become(_ step: PlaybookStep, user: String) -> RemoteScriptRenderer.SudoMode {
             guard step.become, usesSudo, user != rootName else { return .no }
             return sudoPassword.map { .sudoWithPassword($0) } ?? .sudo
         }
 
         /// The reboot command and its standard input; root's business whatever the step's scripts run as.
         func rebootCommand(user: String) -> (command: String, input: String) {
-            let script = PlaybookScript.quoted(rebootCommand)
+            let script = RemoteScriptRenderer.quoted(rebootCommand)
             guard usesSudo, user != rootName else { return ("sh -c \(script)", "") }
             guard let sudoPassword else { return ("sudo -n sh -c \(script)", "") }
             return ("sudo -S -p '' sh -c \(script)", sudoPassword + "\n")

@@ -10,9 +10,9 @@ extension SSHNodeShell {
     ///
     /// - Returns: why it did not come back, or nil.
     func reboot(
-        _ work: inout StepWork,
-        _ tail: OutputTail,
-        _ pass: StepPass
+        _ work: inout NodeStepContext,
+        _ tail: ScriptOutputTail,
+        _ pass: StepGuard
     ) async throws -> String? {
         let deadline = time.now + work.rebootTimeout
         work.tell(.reboot(limit: work.rebootTimeout))
@@ -34,7 +34,7 @@ extension SSHNodeShell {
         return next == nil ? Self.absent(work) : nil
     }
 
-    private static func absent(_ work: StepWork) -> String {
+    private static func absent(_ work: NodeStepContext) -> String {
         "did not come back within \(DurationText.format(work.rebootTimeout))"
     }
 
@@ -44,13 +44,13 @@ extension SSHNodeShell {
     ///
     /// - Returns: why the machine will not reboot.
     private func tellToReboot(
-        _ work: StepWork,
-        _ tail: OutputTail,
-        _ pass: StepPass,
+        _ work: NodeStepContext,
+        _ tail: ScriptOutputTail,
+        _ pass: StepGuard,
         until deadline: Instant
     ) async throws -> String? {
         while true {
-            let words = OutputTail(secrets: options.allSecrets)
+            let words = ScriptOutputTail(secrets: options.allSecrets)
             let exit = try await askToReboot(work.node, words)
             // Whatever was killed went down with the machine. Whether it reboots is seen from its boot id.
             guard case .status(let status) = exit, 1...128 ~= status else {
@@ -76,7 +76,7 @@ extension SSHNodeShell {
     }
 
     /// - Returns: nil where the machine was gone before it could answer.
-    private func askToReboot(_ node: NodeTarget, _ words: OutputTail) async throws -> SSHExit? {
+    private func askToReboot(_ node: NodeSSHTarget, _ words: ScriptOutputTail) async throws -> SSHExit? {
         let (command, input) = options.rebootCommand(user: node.ssh.user)
         do {
             return try await connection(to: node).execute(
@@ -97,7 +97,7 @@ extension SSHNodeShell {
     ///
     /// - Returns: nil when the deadline passed before.
     private func answer(
-        from node: NodeTarget,
+        from node: NodeSSHTarget,
         until deadline: Instant,
         where willDo: (String) -> Bool
     ) async throws -> String? {
@@ -113,18 +113,18 @@ extension SSHNodeShell {
         }
     }
 
-    private func bootID(of node: NodeTarget) async throws -> String? {
+    private func bootID(of node: NodeSSHTarget) async throws -> String? {
         let present = try await identity(of: node).bootID
         return present.isEmpty ? nil : present
     }
 
     /// Reads what the kubelet reports as `bootID` and `machineID`, from the same files.
-    package func identity(of node: NodeTarget) async throws -> MachineIdentity {
+    package func identity(of node: NodeSSHTarget) async throws -> MachineIdentity {
         let files = [options.bootIDFile, Options.linuxMachineID]
-        let script = files.map { "cat \(PlaybookScript.quoted($0)) 2>/dev/null; echo" }.joined(separator: "; ")
+        let script = files.map { "cat \(RemoteScriptRenderer.quoted($0)) 2>/dev/null; echo" }.joined(separator: "; ")
         let result = try await reconnectingOnce(node) { connection in
             try await connection.execute(
-                "sh -c \(PlaybookScript.quoted(script))",
+                "sh -c \(RemoteScriptRenderer.quoted(script))",
                 purpose: "read boot ID",
                 timeout: Self.shortLimit
             )

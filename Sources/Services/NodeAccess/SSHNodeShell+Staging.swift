@@ -3,7 +3,7 @@ package import Execution
 package import SSH
 
 /// One file of a playbook on a node, before the work begins.
-package struct StagedFile: Hashable, Sendable, Codable {
+package struct PreUploadedFile: Hashable, Sendable, Codable {
     package enum Outcome: String, Hashable, Sendable, Codable {
         case sent
         /// The rest of it was sent: the beginning was there.
@@ -34,17 +34,17 @@ extension SSHNodeShell {
     /// - Throws: ``SSHError`` where no connection can be had, or `CancellationError`.
     package func stage(
         _ steps: [PlaybookStep],
-        on node: NodeTarget,
+        on node: NodeSSHTarget,
         variables: [String: String],
         progress: (@Sendable (String, SSHTransferProgress) -> Void)? = nil
-    ) async throws -> (files: [StagedFile], failure: String?) {
-        var staged: [StagedFile] = []
+    ) async throws -> (files: [PreUploadedFile], failure: String?) {
+        var staged: [PreUploadedFile] = []
         for step in steps {
-            var work = StepWork(step: step, node: node, variables: variables, rebootTimeout: .zero)
+            var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: .zero)
             work.progress = progress
             do {
                 for transfer in try await transfers(of: work) { staged.append(try await stage(transfer, work)) }
-            } catch let problem as UploadProblem {
+            } catch let problem as UploadError {
                 return (staged, "\(step.name): upload: \(redacted("\(problem)"))")
             } catch let error as SSHError where error.isAboutFiles {
                 return (staged, "\(step.name): upload: \(redacted("\(error)"))")
@@ -53,9 +53,9 @@ extension SSHNodeShell {
         return (staged, nil)
     }
 
-    func stage(_ transfer: FileTransfer, _ work: StepWork) async throws -> StagedFile {
+    func stage(_ transfer: FileTransfer, _ work: NodeStepContext) async throws -> PreUploadedFile {
         let (file, target) = (transfer.file, transfer.target)
-        var outcome = StagedFile.Outcome.present
+        var outcome = PreUploadedFile.Outcome.present
         let rooted = work.placing(file, at: target, mode: transfer.mode)
         if try await status(of: Self.isPlaced, rooted).failure(limit: work.step.timeout) != nil {
             switch try await send(file, to: work.staged(file), permissions: 0o600, work) {
@@ -63,7 +63,7 @@ extension SSHNodeShell {
             case .uploaded(let resumedAt): outcome = resumedAt > 0 ? .resumed : .sent
             }
         }
-        return StagedFile(
+        return PreUploadedFile(
             step: work.step.name,
             file: redacted(file.path),
             target: redacted(target),

@@ -16,13 +16,13 @@ extension SSHNodeShell {
     ///   ``Ports/StepOvertaken``.
     package func perform(
         _ step: PlaybookStep,
-        on node: NodeTarget,
+        on node: NodeSSHTarget,
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        pass: StepPass
+        pass: StepGuard
     ) async throws -> StepReport {
-        var work = StepWork(step: step, node: node, variables: variables, rebootTimeout: rebootTimeout)
+        var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: rebootTimeout)
         work.ticket = pass.ticket
         work.tell = pass.tell
         if step.reboot { work.bootID = rebootedFrom }
@@ -30,10 +30,12 @@ extension SSHNodeShell {
             if work.bootID == nil, try await isDone(work) {
                 return StepReport(name: step.name, outcome: .alreadyDone)
             }
-            let notices = NoticeScanner(secrets: options.allSecrets) { pass.tell(.notice(step: step.name, text: $0)) }
+            let notices = ScriptReportMessageScanner(secrets: options.allSecrets) {
+                pass.tell(.notice(step: step.name, text: $0))
+            }
             var attempt = 1
             while true {
-                let tail = OutputTail(secrets: options.allSecrets, notices: notices)
+                let tail = ScriptOutputTail(secrets: options.allSecrets, notices: notices)
                 let failure = try await attempted(&work, tail, pass)
                 guard let failure else {
                     return StepReport(work, attempts: attempt, output: tail.text, failure: nil)
@@ -57,7 +59,7 @@ extension SSHNodeShell {
     /// leaves out no node.
     package func ask(
         needed script: String,
-        on node: NodeTarget,
+        on node: NodeSSHTarget,
         variables: [String: String]
     ) async throws -> StepReport {
         try await ask(needed: script, on: node, variables: variables, takesLock: true)
@@ -66,17 +68,17 @@ extension SSHNodeShell {
     /// - Parameter takesLock: see ``StepWork/takesLock``.
     package func ask(
         needed script: String,
-        on node: NodeTarget,
+        on node: NodeSSHTarget,
         variables: [String: String],
         takesLock: Bool
     ) async throws -> StepReport {
         let step = PlaybookStep(name: "needed", check: script)
-        var work = StepWork(step: step, node: node, variables: variables, rebootTimeout: .zero)
+        var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: .zero)
         (work.isQuestion, work.takesLock) = (true, takesLock)
-        let tail = OutputTail(secrets: options.allSecrets)
+        let tail = ScriptOutputTail(secrets: options.allSecrets)
         let end = try await executeAgainIfLost(script, work, tail)
         if case .lost(let error) = end { throw error }
-        if case .exited(.status(PlaybookScript.answerNo), _) = end {
+        if case .exited(.status(RemoteScriptRenderer.answerNo), _) = end {
             return StepReport(name: step.name, outcome: .alreadyDone)
         }
         return StepReport(work, attempts: 1, output: tail.text, failure: end.failure(limit: step.timeout))
@@ -91,9 +93,9 @@ extension SSHNodeShell {
     ///
     /// - Returns: why it failed, or nil.
     private func attempted(
-        _ work: inout StepWork,
-        _ tail: OutputTail,
-        _ pass: StepPass
+        _ work: inout NodeStepContext,
+        _ tail: ScriptOutputTail,
+        _ pass: StepGuard
     ) async throws -> String? {
         if work.bootID == nil, !work.step.uploads.isEmpty {
             try await pass.enter(at: time)
@@ -118,7 +120,7 @@ extension SSHNodeShell {
 
     /// A reason may name a file whose path has a secret in it.
     func redacted(_ text: String) -> String {
-        let tail = OutputTail(secrets: options.allSecrets)
+        let tail = ScriptOutputTail(secrets: options.allSecrets)
         tail.append(Array(text.utf8))
         return tail.text
     }
@@ -127,10 +129,10 @@ extension SSHNodeShell {
     ///
     /// - Returns: the failed step's report: the reason, with what came of the undo.
     private func undone(
-        _ work: StepWork,
+        _ work: NodeStepContext,
         _ attempts: Int,
-        _ tail: OutputTail,
-        _ pass: StepPass,
+        _ tail: ScriptOutputTail,
+        _ pass: StepGuard,
         after reason: String
     ) async throws -> StepReport {
         var trouble: String?
@@ -150,24 +152,24 @@ extension SSHNodeShell {
 
     // MARK: Scripts
 
-    private func isDone(_ work: StepWork) async throws -> Bool {
+    private func isDone(_ work: NodeStepContext) async throws -> Bool {
         guard let check = work.step.check else { return false }
-        let end = try await executeAgainIfLost(check, work, OutputTail(secrets: options.allSecrets))
+        let end = try await executeAgainIfLost(check, work, ScriptOutputTail(secrets: options.allSecrets))
         if case .lost(let error) = end { throw error }
         return end.failure(limit: work.step.timeout) == nil
     }
 
     /// Asks the node, and else the step's check, whether a script did its work before its connection was lost.
-    private func unlessDone(_ work: StepWork, _ failure: String) async throws -> String? {
+    private func unlessDone(_ work: NodeStepContext, _ failure: String) async throws -> String? {
         do {
             if let ticket = work.ticket {
-                let question = StepPass(ticket: ticket.asking)
-                let end = try await executeAgainIfLost("exit 1", work, OutputTail(secrets: []), by: question)
+                let question = StepGuard(ticket: ticket.asking)
+                let end = try await executeAgainIfLost("exit 1", work, ScriptOutputTail(secrets: []), by: question)
                 if end == .refused(.ended) { return nil }
             }
             guard work.step.check != nil else { return failure }
             return try await isDone(work) ? nil : "\(failure); the step's check says that it is not done"
-        } catch let overtaken as StepOvertaken {
+        } catch let overtaken as StepSupersededError {
             throw overtaken
         } catch {
             return
@@ -178,10 +180,10 @@ extension SSHNodeShell {
     /// For scripts that only look.
     func executeAgainIfLost(
         _ script: String,
-        _ work: StepWork,
-        _ tail: OutputTail,
-        by pass: StepPass? = nil
-    ) async throws -> ScriptEnd {
+        _ work: NodeStepContext,
+        _ tail: ScriptOutputTail,
+        by pass: StepGuard? = nil
+    ) async throws -> RemoteScriptResult {
         let end = try await execute(script, work, tail, by: pass)
         guard case .lost(let error) = end else { return end }
         DebugLog.retry("step", attempt: 1, error: error, ["node": work.node.node, "step": work.step.name])
@@ -195,17 +197,17 @@ extension SSHNodeShell {
     /// - Throws: ``Ports/StepOvertaken`` where the node has seen a later run.
     func execute(
         _ script: String,
-        _ work: StepWork,
-        _ tail: OutputTail,
-        by pass: StepPass? = nil
-    ) async throws -> ScriptEnd {
-        let deadline = time.now + work.step.timeout + PlaybookScript.killDelay
+        _ work: NodeStepContext,
+        _ tail: ScriptOutputTail,
+        by pass: StepGuard? = nil
+    ) async throws -> RemoteScriptResult {
+        let deadline = time.now + work.step.timeout + RemoteScriptRenderer.killDelay
         var ticket = pass?.ticket ?? work.ticket?.looking
         if work.hasRun { ticket?.isOnce = false }
         while true {
             try await pass?.enter(at: time)
             let end = try await executeUnlessBusy(script, work, tail, ticket)
-            if end == .refused(.overtaken) { throw StepOvertaken() }
+            if end == .refused(.overtaken) { throw StepSupersededError() }
             guard end == .refused(.busy), time.now < deadline else { return end }
             if await pass?.mayRetry() == false { return end }
             work.tell(.busyMachine)
@@ -220,21 +222,21 @@ extension SSHNodeShell {
     /// The node enforces the script's time limit, and this side does with a margin.
     private func executeUnlessBusy(
         _ script: String,
-        _ work: StepWork,
-        _ tail: OutputTail,
-        _ ticket: ScriptTicket?
-    ) async throws -> ScriptEnd {
+        _ work: NodeStepContext,
+        _ tail: ScriptOutputTail,
+        _ ticket: ScriptFencingToken?
+    ) async throws -> RemoteScriptResult {
         let limit = work.step.timeout
-        let text = try PlaybookScript.render(
+        let text = try RemoteScriptRenderer.render(
             script,
             environment: work.variables,
             timeout: limit,
-            lock: work.takesLock ? ScriptLock(node: work.node.node) : nil,
+            lock: work.takesLock ? NodeScriptLock(node: work.node.node) : nil,
             ticket: ticket,
             isQuestion: work.isQuestion
         )
         let become = options.become(work.step, user: work.node.ssh.user)
-        let (command, preamble) = PlaybookScript.invocation(become)
+        let (command, preamble) = RemoteScriptRenderer.invocation(become)
         let connection = try await connection(to: work.node)
         let elapsed = Self.stopwatch(options.clock)
         work.tell(.script(limit: limit) { tail.text })
@@ -244,7 +246,7 @@ extension SSHNodeShell {
                 command,
                 purpose: "step \(work.step.name)",
                 standardInput: preamble + text,
-                timeout: limit + PlaybookScript.killDelay + .seconds(5),
+                timeout: limit + RemoteScriptRenderer.killDelay + .seconds(5),
                 outputLimit: 128,
                 onOutput: { if !$0.isRefusal { tail.append($0) } }
             )
@@ -266,15 +268,15 @@ extension SSHNodeShell {
 }
 
 /// One step on one machine.
-struct StepWork {
+struct NodeStepContext {
     var step: PlaybookStep
-    var node: NodeTarget
+    var node: NodeSSHTarget
     var variables: [String: String]
     var rebootTimeout: Duration
     /// The boot id from before the step's reboot, once that has begun.
     var bootID: String?
     /// What its scripts show the node.
-    var ticket: ScriptTicket?
+    var ticket: ScriptFencingToken?
     /// False for the scripts of a plan: they leave no lock file on the node, and never make a run wait.
     var takesLock = true
     /// The script answers no with exit code 1.
@@ -290,14 +292,14 @@ struct StepWork {
 extension SSHOutput {
     fileprivate var isRefusal: Bool {
         guard case .standardError(let bytes) = self else { return false }
-        return ScriptTicket.Refusal.allCases.contains { bytes.starts(with: $0.mark.utf8) }
+        return ScriptFencingToken.RejectionReason.allCases.contains { bytes.starts(with: $0.mark.utf8) }
     }
 }
 
 extension SSHCommandResult {
-    fileprivate var refusal: ScriptTicket.Refusal? {
+    fileprivate var refusal: ScriptFencingToken.RejectionReason? {
         let words = standardError.text
-        return ScriptTicket.Refusal.allCases.first { refusal in
+        return ScriptFencingToken.RejectionReason.allCases.first { refusal in
             let said = "\(refusal.mark)\n"
             return exit == .status(refusal.code) && words == said
         }
@@ -305,7 +307,7 @@ extension SSHCommandResult {
 }
 
 extension StepReport {
-    fileprivate init(_ work: StepWork, attempts: Int, output: String, failure: String?) {
+    fileprivate init(_ work: NodeStepContext, attempts: Int, output: String, failure: String?) {
         self.init(
             name: work.step.name,
             outcome: failure == nil ? .done : .failed,

@@ -6,13 +6,13 @@ import Support
 /// Putting a step's files on a machine.
 extension SSHNodeShell {
     /// - Returns: why a file of the step could not be put in its place, or nil.
-    func upload(_ work: StepWork) async throws -> String? {
+    func upload(_ work: NodeStepContext) async throws -> String? {
         do {
             for transfer in try await transfers(of: work) {
                 try await put(transfer.file, at: transfer.target, mode: transfer.mode, work)
             }
             return nil
-        } catch let problem as UploadProblem {
+        } catch let problem as UploadError {
             return "upload: \(problem)"
         } catch let error as SSHError where error.isAboutFiles {
             return "upload: \(error)"
@@ -20,29 +20,29 @@ extension SSHNodeShell {
     }
 
     /// Every file that the step sends.
-    func transfers(of work: StepWork) async throws -> [FileTransfer] {
+    func transfers(of work: NodeStepContext) async throws -> [FileTransfer] {
         var all: [FileTransfer] = []
         for upload in work.uploads { all += try await transfers(of: upload, work) }
         return all
     }
 
-    private func transfers(of upload: PlaybookUpload, _ work: StepWork) async throws -> [FileTransfer] {
+    private func transfers(of upload: PlaybookUpload, _ work: NodeStepContext) async throws -> [FileTransfer] {
         let path = path(upload.file.replaced(by: work.variables))
         let target = upload.target.replaced(by: work.variables)
         guard target.hasPrefix("/"), upload.isFolder || !target.hasSuffix("/") else {
-            throw UploadProblem("`\(target)` is no absolute path of a \(upload.isFolder ? "folder" : "file")")
+            throw UploadError("`\(target)` is no absolute path of a \(upload.isFolder ? "folder" : "file")")
         }
         if upload.isFolder { return try await transfers(ofFolder: path, to: target, mode: upload.mode) }
         let file = try await files.file(path)
         if let expected = upload.sha256, expected != file.sha256 {
-            throw UploadProblem("\(path) has the SHA-256 digest \(file.sha256), the playbook wants \(expected)")
+            throw UploadError("\(path) has the SHA-256 digest \(file.sha256), the playbook wants \(expected)")
         }
         return [FileTransfer(file: file, target: target, mode: upload.mode)]
     }
 
     private func transfers(ofFolder folder: String, to target: String, mode: UInt32) async throws -> [FileTransfer] {
         let names: [String]
-        do { names = try LocalFolder.files(in: folder) } catch { throw UploadProblem("\(error)") }
+        do { names = try LocalFolder.files(in: folder) } catch { throw UploadError("\(error)") }
         let prefix = target.hasSuffix("/") ? target : "\(target)/"
         var all: [FileTransfer] = []
         for name in names {
@@ -57,27 +57,27 @@ extension SSHNodeShell {
 
     /// A file that was staged is put in its place on the node. One that was not goes straight there where the user who
     /// logs in may write, else by way of the staging folder.
-    private func put(_ file: SSHLocalFile, at target: String, mode: UInt32, _ work: StepWork) async throws {
+    private func put(_ file: SSHLocalFile, at target: String, mode: UInt32, _ work: NodeStepContext) async throws {
         let rooted = work.placing(file, at: target, mode: mode)
         switch try await status(of: Self.placeStaged, rooted) {
         case .exited(.status(0), _): return
         case .exited(.status(Self.isNotStaged), _): break
-        case let end: throw UploadProblem("\(target): \(end.failure(limit: work.step.timeout) ?? "")")
+        case let end: throw UploadError("\(target): \(end.failure(limit: work.step.timeout) ?? "")")
         }
         guard options.become(work.step, user: work.node.ssh.user) != .no else {
             _ = try await send(file, to: target, permissions: mode, work)
             return
         }
         _ = try await send(file, to: work.staged(file), permissions: 0o600, work)
-        let tail = OutputTail(secrets: options.allSecrets)
+        let tail = ScriptOutputTail(secrets: options.allSecrets)
         let end = try await executeAgainIfLost(Self.placeStaged, rooted, tail)
         let words = tail.text.split(separator: "\n").last.map { " (\($0))" } ?? ""
-        if let failure = end.failure(limit: work.step.timeout) { throw UploadProblem("\(target): \(failure)\(words)") }
+        if let failure = end.failure(limit: work.step.timeout) { throw UploadError("\(target): \(failure)\(words)") }
     }
 
     /// How a script that only looks, or can be done twice, ends.
-    func status(of script: String, _ work: StepWork) async throws -> ScriptEnd {
-        let end = try await executeAgainIfLost(script, work, OutputTail(secrets: []))
+    func status(of script: String, _ work: NodeStepContext) async throws -> RemoteScriptResult {
+        let end = try await executeAgainIfLost(script, work, ScriptOutputTail(secrets: []))
         if case .lost(let error) = end { throw error }
         return end
     }
@@ -109,8 +109,8 @@ extension SSHNodeShell {
         _ file: SSHLocalFile,
         to target: String,
         permissions: UInt32,
-        _ work: StepWork
-    ) async throws -> SSHUploadOutcome {
+        _ work: NodeStepContext
+    ) async throws -> SSHUploadResult {
         var transfer = options.transfer
         if let progress = work.progress { transfer.onProgress = { progress(file.path, $0) } }
         var attempt = 1
@@ -137,13 +137,13 @@ struct FileTransfer {
 }
 
 /// Why a file is not where it belongs.
-struct UploadProblem: Error, CustomStringConvertible {
+struct UploadError: Error, CustomStringConvertible {
     let description: String
 
     init(_ description: String) { self.description = description }
 }
 
-extension StepWork {
+extension NodeStepContext {
     /// The files that have a name: an input without a value names none.
     var uploads: [PlaybookUpload] { step.uploads.filter { !$0.file.replaced(by: variables).isEmpty } }
 
@@ -152,7 +152,7 @@ extension StepWork {
     func staged(_ file: SSHLocalFile) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
 
     /// The same, told about one file.
-    func placing(_ file: SSHLocalFile, at target: String, mode: UInt32) -> StepWork {
+    func placing(_ file: SSHLocalFile, at target: String, mode: UInt32) -> NodeStepContext {
         var work = self
         work.variables = [
             "TARGET": target, "STAGED": staged(file), "DIGEST": file.sha256, "MODE": String(mode, radix: 8),

@@ -7,27 +7,27 @@ package import Support
 /// Reaches the nodes over SSH; a node's connection lives on from step to step.
 package actor SSHNodeShell: NodeShell {
     let options: Options
-    let time: any Timepiece
+    let time: any WallClock
     private let group: any EventLoopGroup
-    private let gate: LoginGate
-    var connections: [NodeTarget: SSHConnection] = [:]
+    private let gate: LoginSemaphore
+    var connections: [NodeSSHTarget: SSHConnection] = [:]
     /// By the servers of the way.
-    private var jumps: [[SSHEndpoint]: JumpPool] = [:]
-    let files = LocalFiles()
+    private var jumps: [[SSHEndpoint]: JumpHostConnectionPool] = [:]
+    let files = LocalFileCache()
     private var isClosed = false
 
     /// - Parameter time: measures the pauses between attempts and the wait for a reboot.
-    package init(_ options: Options, time: any Timepiece, on group: any EventLoopGroup) {
+    package init(_ options: Options, time: any WallClock, on group: any EventLoopGroup) {
         self.options = options
         self.time = time
         self.group = group
-        gate = LoginGate(places: options.loginsAtOnce)
+        gate = LoginSemaphore(places: options.loginsAtOnce)
     }
 
     /// Connects, logs in, and runs a command that does nothing.
     ///
     /// - Throws: ``SSHError``; `.commandRefused` where the user's shell or a forced command lets nothing run.
-    package func reach(_ node: NodeTarget) async throws {
+    package func reach(_ node: NodeSSHTarget) async throws {
         let result = try await reconnectingOnce(node) { connection in
             try await connection.execute("true", purpose: "check login", timeout: Self.shortLimit)
         }
@@ -51,7 +51,7 @@ package actor SSHNodeShell: NodeShell {
     static let shortLimit: Duration = .seconds(20)
 
     /// The node's connection, made where there is none that stands.
-    func connection(to node: NodeTarget) async throws -> SSHConnection {
+    func connection(to node: NodeSSHTarget) async throws -> SSHConnection {
         if let present = connections[node], present.isOpen { return present }
         let fresh = try await gate.withPlace { try await dial(node) }
         if isClosed {
@@ -67,21 +67,21 @@ package actor SSHNodeShell: NodeShell {
     }
 
     /// The node's connection, where one stands.
-    func present(_ node: NodeTarget) -> SSHConnection? {
+    func present(_ node: NodeSSHTarget) -> SSHConnection? {
         connections[node].flatMap { $0.isOpen ? $0 : nil }
     }
 
     /// A connection takes a third of a mebibyte, and a big cluster has hundreds of nodes that are done.
-    package func leave(_ node: NodeTarget) async { await drop(node) }
+    package func leave(_ node: NodeSSHTarget) async { await drop(node) }
 
     /// Closes and forgets the node's connection.
-    package func drop(_ node: NodeTarget) async {
+    package func drop(_ node: NodeSSHTarget) async {
         await connections.removeValue(forKey: node)?.close()
     }
 
     /// Does something that can be done twice; a second time when the connection broke, as idle ones do.
     func reconnectingOnce<Value: Sendable>(
-        _ node: NodeTarget,
+        _ node: NodeSSHTarget,
         _ body: (SSHConnection) async throws -> Value
     ) async throws -> Value {
         do {
@@ -93,14 +93,14 @@ package actor SSHNodeShell: NodeShell {
         }
     }
 
-    private func pool(_ way: [Options.Stop]) -> JumpPool {
+    private func pool(_ way: [Options.JumpHostOptions]) -> JumpHostConnectionPool {
         let servers = way.map(\.endpoint)
-        let pool = jumps[servers] ?? JumpPool(way, options, on: group)
+        let pool = jumps[servers] ?? JumpHostConnectionPool(way, options, on: group)
         jumps[servers] = pool
         return pool
     }
 
-    private func dial(_ node: NodeTarget) async throws -> SSHConnection {
+    private func dial(_ node: NodeSSHTarget) async throws -> SSHConnection {
         if isClosed { throw SSHError.connectionClosed(node.endpoint) }
         let way = options.way(to: node)
         return try await pool(way.jumps).withJump { [options, group] jump in
@@ -118,7 +118,7 @@ package actor SSHNodeShell: NodeShell {
     }
 }
 
-extension NodeTarget {
+extension NodeSSHTarget {
     var endpoint: SSHEndpoint { SSHEndpoint(host: ssh.host, port: ssh.port, user: ssh.user) }
 }
 

@@ -15,10 +15,10 @@ struct AgentLock: ~Copyable {
             )
         }
         descriptor = open("\(folder)/agent.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { throw Objection("\(folder): cannot be written: name another --state-dir") }
+        guard descriptor >= 0 else { throw UserError("\(folder): cannot be written: name another --state-dir") }
         // From here on, what is thrown closes the file.
         guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
-            throw Objection("\(folder): another agent is at work here: end it first")
+            throw UserError("\(folder): another agent is at work here: end it first")
         }
     }
 

@@ -38,13 +38,13 @@ package struct Order: Hashable, Sendable, Codable {
     /// The plan file's text, with its playbook in it; only to `run`.
     package var plan: String?
     /// Only to `maintain`.
-    package var standing: StandingOrder?
+    package var standing: ScheduledMaintenanceAgentOrder?
     /// Only to `maintain`: when the standing order ends by itself; nil for never.
     package private(set) var until: Instant?
     /// What the plan's playbook brings to the nodes; to `renew`, the new program; nil for nothing.
-    package var files: [OrderedFile]?
+    package var files: [AgentOrderAttachment]?
     /// Only to `run`: the release of Evenkeel that carries the plan out, where the site may not have it yet.
-    package var program: OrderedFile?
+    package var program: AgentOrderAttachment?
     /// Seconds in which a new program must report.
     package var trialSeconds: Int?
     /// Why, for people.
@@ -57,7 +57,7 @@ package struct Order: Hashable, Sendable, Codable {
         notBefore: Instant? = nil,
         notAfter: Instant,
         plan: String? = nil,
-        files: [OrderedFile]? = nil,
+        files: [AgentOrderAttachment]? = nil,
         note: String? = nil
     ) {
         (self.serial, self.action, self.cluster) = (serial, action, cluster)
@@ -82,7 +82,7 @@ package struct Order: Hashable, Sendable, Codable {
 }
 
 /// Why a site does not follow an order, in one line.
-package struct OrderRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+package struct AgentOrderRejectedError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String
     /// The same order may be good at another time.
     package var isForNow: Bool
@@ -99,7 +99,7 @@ package struct OrderRefusal: Error, Hashable, Sendable, CustomStringConvertible 
 
 extension Order {
     /// What a site knows when an order comes.
-    package struct Circumstances: Hashable, Sendable {
+    package struct ValidationContext: Hashable, Sendable {
         /// Of the last order that was taken; 0 before the first.
         package var lastSerial: Int
         package var cluster: String
@@ -115,7 +115,7 @@ extension Order {
     package static let usualTrialSeconds = 600
 
     /// All files that come with it.
-    package var carried: [OrderedFile] { (files ?? []) + [program].compactMap { $0 } }
+    package var carried: [AgentOrderAttachment] { (files ?? []) + [program].compactMap { $0 } }
 
     /// So far a clock may be set back without being wrong.
     private static let tolerance = Duration.seconds(300)
@@ -123,29 +123,31 @@ extension Order {
     /// Of an order that only stops, the agent's record judges the serial number; see `AgentRecord.awaits`.
     ///
     /// - Throws: `OrderRefusal`.
-    package func check(_ site: Circumstances) throws(OrderRefusal) {
+    package func check(_ site: ValidationContext) throws(AgentOrderRejectedError) {
         guard ["evenkeel/v1", Self.versionWithEnd].contains(apiVersion), kind == "Order" else {
-            throw OrderRefusal("is an order of a newer release: renew Evenkeel at the site")
+            throw AgentOrderRejectedError("is an order of a newer release: renew Evenkeel at the site")
         }
         if serial <= site.lastSerial, !action.onlyStops {
-            throw OrderRefusal(usedSerial: site.lastSerial)
+            throw AgentOrderRejectedError(usedSerial: site.lastSerial)
         }
         if cluster != site.cluster {
-            throw OrderRefusal("is for another cluster (\(cluster), and this is \(site.cluster))")
+            throw AgentOrderRejectedError("is for another cluster (\(cluster), and this is \(site.cluster))")
         }
         if site.now + Self.tolerance < site.latest, !action.onlyStops {
-            throw OrderRefusal(
+            throw AgentOrderRejectedError(
                 "the clock here says \(site.now), and it was \(site.latest) before: set it right, or start the agent once with "
                     + "--trust-clock if it is right now",
                 isForNow: true
             )
         }
-        if site.now >= notAfter, !action.onlyStops { throw OrderRefusal("has expired at \(notAfter)") }
+        if site.now >= notAfter, !action.onlyStops { throw AgentOrderRejectedError("has expired at \(notAfter)") }
         if let notBefore, site.now < notBefore {
-            throw OrderRefusal("is not valid before \(notBefore)", isForNow: true)
+            throw AgentOrderRejectedError("is not valid before \(notBefore)", isForNow: true)
         }
-        if action == .run, plan == nil { throw OrderRefusal("has no plan in it") }
-        if action == .renew, files?.count != 1 { throw OrderRefusal("has no program in it") }
-        if let file = carried.first(where: { !$0.isSane }) { throw OrderRefusal("names an odd file: \(file.path)") }
+        if action == .run, plan == nil { throw AgentOrderRejectedError("has no plan in it") }
+        if action == .renew, files?.count != 1 { throw AgentOrderRejectedError("has no program in it") }
+        if let file = carried.first(where: { !$0.isSane }) {
+            throw AgentOrderRejectedError("names an odd file: \(file.path)")
+        }
     }
 }

@@ -5,7 +5,7 @@ import LibCrypto
 struct SSHSignature {
     /// The whole public key in SSH's own form, by which it is found among those who may sign.
     let signer: [UInt8]
-    private let key: Ed25519Key
+    private let key: Ed25519PublicKey
     private let namespace: [UInt8]
     private let hash: [UInt8]
     private let signature: [UInt8]
@@ -17,13 +17,13 @@ struct SSHSignature {
     init?(armour: String) {
         let lines = armour.split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("-----") }
         guard let data = Data(base64Encoded: lines.joined()) else { return nil }
-        var fields = SSHFields(Array(data))
+        var fields = SSHSignatureWireReader(Array(data))
         guard fields.take(Self.magic.count) == Self.magic, fields.number() == 1, let signer = fields.string(),
             let namespace = fields.string(), fields.string() != nil, let hash = fields.string(),
             let signature = fields.string(), fields.isOver
         else { return nil }
-        var (keyFields, signatureFields) = (SSHFields(signer), SSHFields(signature))
-        guard keyFields.string() == Self.algorithm, let key = keyFields.string().flatMap(Ed25519Key.init),
+        var (keyFields, signatureFields) = (SSHSignatureWireReader(signer), SSHSignatureWireReader(signature))
+        guard keyFields.string() == Self.algorithm, let key = keyFields.string().flatMap(Ed25519PublicKey.init),
             keyFields.isOver, signatureFields.string() == Self.algorithm, let proof = signatureFields.string(),
             signatureFields.isOver
         else { return nil }
@@ -34,7 +34,7 @@ struct SSHSignature {
     static func fingerprint(armour: String) -> String? {
         let lines = armour.split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("-----") }
         guard let data = Data(base64Encoded: lines.joined()) else { return nil }
-        var fields = SSHFields(Array(data))
+        var fields = SSHSignatureWireReader(Array(data))
         guard fields.take(magic.count) == magic, fields.number() == 1, let signer = fields.string() else { return nil }
         let digest = Data(SHA256.digest(of: signer)).base64EncodedString()
         return "SHA256:\(digest.prefix { $0 != "=" })"
@@ -50,12 +50,12 @@ struct SSHSignature {
         }
         guard namespace == Array(purpose.utf8) else { return false }
         let parts = [namespace, [], hash, digest]
-        return key.hasSigned(Self.magic + parts.flatMap(SSHFields.string), with: signature)
+        return key.hasSigned(Self.magic + parts.flatMap(SSHSignatureWireReader.string), with: signature)
     }
 }
 
 /// Numbers and strings as SSH writes them (RFC 4251, section 5).
-struct SSHFields {
+struct SSHSignatureWireReader {
     private var rest: ArraySlice<UInt8>
 
     init(_ bytes: [UInt8]) { rest = bytes[...] }

@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// What a site tells those who may not enter it.
 package struct SiteReport: Hashable, Sendable, Codable {
-    package struct Refusal: Hashable, Sendable, Codable {
+    package struct OrderFailure: Hashable, Sendable, Codable {
         package var order: String
         package var reason: String
 
@@ -36,21 +36,21 @@ package struct SiteReport: Hashable, Sendable, Codable {
     }
 
     /// What the users of the workloads have had over the last thirty days.
-    package struct Service: Hashable, Sendable, Codable {
+    package struct AvailabilitySummary: Hashable, Sendable, Codable {
         package var at: Instant
         /// Of all workloads together, 0 to 1; nil where nobody has looked.
         package var availability: Double?
-        package var objectives: [Objective]
+        package var objectives: [ObjectiveResult]
         /// How much of the time somebody looked, 0 to 1; nil in reports of older releases.
         package var coverage: Double?
 
-        package init(at: Instant, availability: Double?, objectives: [Objective]) {
+        package init(at: Instant, availability: Double?, objectives: [ObjectiveResult]) {
             (self.at, self.availability, self.objectives) = (at, availability, objectives)
         }
     }
 
     /// One promise of the site's settings; names of workloads stay at the site.
-    package struct Objective: Hashable, Sendable, Codable {
+    package struct ObjectiveResult: Hashable, Sendable, Codable {
         package var target: Double
         package var availability: Double?
         /// Nil where nothing was observed.
@@ -80,19 +80,19 @@ package struct SiteReport: Hashable, Sendable, Codable {
     /// The last standing order was revoked.
     package var revocation: Revocation?
     /// Nil where the site has never maintained itself.
-    package var maintenance: ReportedMaintenance?
+    package var maintenance: MaintenanceStatusReport?
     /// When the agent's client certificate ends; nil where it has none.
     package var certificateEnds: Instant?
     /// Why the agent cannot reach its cluster at the moment.
     package var clusterTrouble: String?
     package var run: Run?
-    package var service: Service?
+    package var service: AvailabilitySummary?
     /// What was refused or has failed since the report before.
-    package var refusals: [Refusal] = []
+    package var refusals: [OrderFailure] = []
     /// What is good to know, and needs nobody.
     package var notes: [String]?
     /// Orders that more people must sign.
-    package var unsigned: [Refusal]?
+    package var unsigned: [OrderFailure]?
     /// Why the site gets no orders at the moment.
     package var deafness: String?
     /// The cluster's health, without names: how often each check has found something.

@@ -3,7 +3,7 @@ package import Planning
 
 /// What a drain would do, pod by pod, and why.
 package struct DrainForecast: Encodable, Sendable {
-    enum Fate: String, Encodable, Sendable {
+    enum PodOutcome: String, Encodable, Sendable {
         /// Is not touched.
         case stays
         case evicted
@@ -20,7 +20,7 @@ package struct DrainForecast: Encodable, Sendable {
 
     struct PodEntry: Encodable, Sendable {
         var pod: String
-        var fate: Fate
+        var fate: PodOutcome
         /// A node where it fits.
         var to: String?
         var why: String
@@ -44,7 +44,7 @@ package struct DrainForecast: Encodable, Sendable {
     var pods: [PodEntry]
     var findings: [FindingEntry]
     /// What the readers call things.
-    private let terms: Terms
+    private let terms: OrchestratorWording
 
     private enum CodingKeys: CodingKey {
         case apiVersion, kind, node, cordon, rounds, pods, findings
@@ -61,7 +61,7 @@ package struct DrainForecast: Encodable, Sendable {
         let owner = seen?.cordonOwner.map { " by \($0)" } ?? ""
         cordon = seen?.unschedulable == true ? "is \(terms.closed)\(owner), and stays so" : "is \(terms.closed) first"
         rounds = plan.waves.first?.rounds ?? 0
-        let judge = PodJudge(plan, node, cluster)
+        let judge = PodOutcomePredictor(plan, node, cluster)
         pods = cluster.pods(on: node).sorted { $0.id < $1.id }.map { judge.entry(for: $0) }
         findings = plan.findings.map { finding in
             FindingEntry(
@@ -77,7 +77,7 @@ package struct DrainForecast: Encodable, Sendable {
 }
 
 /// Says of one pod what would happen.
-private struct PodJudge {
+private struct PodOutcomePredictor {
     private let plan: Plan
     private let node: String
     private let cluster: Cluster
@@ -170,7 +170,7 @@ private struct PodJudge {
 
     private func entry(
         _ pod: Pod,
-        _ fate: DrainForecast.Fate,
+        _ fate: DrainForecast.PodOutcome,
         _ why: String,
         to place: String? = nil,
         fix: String? = nil
@@ -209,7 +209,7 @@ extension DrainForecast {
     }
 }
 
-extension DrainForecast.Fate {
+extension DrainForecast.PodOutcome {
     fileprivate var word: String {
         switch self {
         case .stays: "left alone"

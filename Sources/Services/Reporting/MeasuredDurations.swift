@@ -16,7 +16,7 @@ package struct MeasuredDurations: Sendable {
     private static let enoughOfOneNode = 2
 
     /// - Parameter nodes: of runs that did the same to them as the one that is planned.
-    package init(_ nodes: [Report.Node]) {
+    package init(_ nodes: [SingleRunReport.Node]) {
         for node in nodes where node.state == .recovered && node.service > 0 {
             services += 1
             serviceSeconds.append(node.service)

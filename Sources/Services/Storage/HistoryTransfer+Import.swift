@@ -39,15 +39,15 @@ extension HistoryTransfer {
     package static func `import`(
         _ lines: some Sequence<String>,
         journal: @autoclosure () throws -> SQLiteJournal,
-        observations: @autoclosure () throws -> ObservationFile,
+        observations: @autoclosure () throws -> ObservationDatabase,
         check: (String?) throws -> Void = { _ in }
     ) async throws -> Counts {
-        var reader = Reader()
+        var reader = ExportParser()
         for line in lines where !line.isEmpty { try reader.take(line) }
         try reader.finish()
         let history = reader
         try check(history.cluster)
-        try await journal().write { db in try ImportedRuns(history).store(db) }
+        try await journal().write { db in try RunImporter(history).store(db) }
         try await observations().write { db in
             try store(history, observationsIn: db)
             try store(history, probesIn: db)
@@ -55,9 +55,9 @@ extension HistoryTransfer {
         return history.counts
     }
 
-    private static func store(_ history: Reader, observationsIn db: Database) throws {
-        let beginnings = SpanBeginnings(
-            kept: try ObservationFile.spans(db),
+    private static func store(_ history: ExportParser, observationsIn db: Database) throws {
+        let beginnings = ObservationMerger(
+            kept: try ObservationDatabase.spans(db),
             taken: history.spans.map {
                 Interval(from: Instant(milliseconds: $0.at ?? 0), to: Instant(milliseconds: $0.ended ?? 0))
             }
@@ -90,12 +90,17 @@ extension HistoryTransfer {
         for id in others.sorted() { try store([], of: id, beginnings, db) }
     }
 
-    private static func store(_ taken: [Line], of id: Int64, _ beginnings: SpanBeginnings, _ db: Database) throws {
+    private static func store(
+        _ taken: [ExportLine],
+        of id: Int64,
+        _ beginnings: ObservationMerger,
+        _ db: Database
+    ) throws {
         let steps = taken.compactMap { line -> HealthTimeline.Step? in
             guard let at = line.at, let healthy = line.healthy, let wanted = line.wanted else { return nil }
             return HealthTimeline.Step(at: Instant(milliseconds: at), healthy: healthy, wanted: wanted)
         }
-        let kept = beginnings.isEmpty ? [] : try ObservationFile.steps(of: id, db)
+        let kept = beginnings.isEmpty ? [] : try ObservationDatabase.steps(of: id, db)
         let more = beginnings.rows(kept: HealthTimeline(kept), taken: HealthTimeline(steps))
         let insertion = try db.cachedStatement(sql: "INSERT OR IGNORE INTO observations VALUES (?, ?, ?, ?)")
         for step in steps + more {
@@ -106,7 +111,7 @@ extension HistoryTransfer {
 
 extension HistoryTransfer {
     /// A line of any type.
-    struct Line: Decodable, Sendable {
+    struct ExportLine: Decodable, Sendable {
         var type: String
         var version: Int?
         var run, by, cluster, plan, kind, name, node, workloads, body, term, from: String?
@@ -117,26 +122,26 @@ extension HistoryTransfer {
     }
 
     /// An exported history, sorted out.
-    struct Reader: Sendable {
+    struct ExportParser: Sendable {
         private var hasHeader = false
         private var hasEnd = false
         /// The cluster's identity; nil where the lines do not have it.
         private(set) var cluster: String?
-        private(set) var records: [Line] = []
-        private(set) var runs: [Line] = []
-        private(set) var entries: [Line] = []
-        private(set) var samples: [Line] = []
-        private(set) var spans: [Line] = []
-        private(set) var subjects: [(line: Line, observations: [Line])] = []
-        private(set) var probes: [(line: Line, spans: [Line], looks: [Line])] = []
-        private(set) var labels: [Line] = []
-        private(set) var promises: Line?
+        private(set) var records: [ExportLine] = []
+        private(set) var runs: [ExportLine] = []
+        private(set) var entries: [ExportLine] = []
+        private(set) var samples: [ExportLine] = []
+        private(set) var spans: [ExportLine] = []
+        private(set) var subjects: [(line: ExportLine, observations: [ExportLine])] = []
+        private(set) var probes: [(line: ExportLine, spans: [ExportLine], looks: [ExportLine])] = []
+        private(set) var labels: [ExportLine] = []
+        private(set) var promises: ExportLine?
         private(set) var counts = Counts()
         private var number = 0
 
         mutating func take(_ text: String) throws {
             number += 1
-            guard let line = tryOrLog({ try JSONDecoder().decode(Line.self, from: Data(text.utf8)) }) else {
+            guard let line = tryOrLog({ try JSONDecoder().decode(ExportLine.self, from: Data(text.utf8)) }) else {
                 throw hasHeader ? ImportError.badLine(number) : ImportError.noHistory
             }
             guard hasHeader else { return try begin(line) }
@@ -148,7 +153,7 @@ extension HistoryTransfer {
             guard hasEnd else { throw ImportError.cutOff(after: number) }
         }
 
-        private mutating func begin(_ line: Line) throws {
+        private mutating func begin(_ line: ExportLine) throws {
             guard line.type == "evenkeel-history", let version = line.version else { throw ImportError.noHistory }
             guard version <= HistoryTransfer.version else { throw ImportError.newer(version: version) }
             hasHeader = true
@@ -157,14 +162,14 @@ extension HistoryTransfer {
             hasEnd = version < 3
         }
 
-        private mutating func sort(_ line: Line) throws {
+        private mutating func sort(_ line: ExportLine) throws {
             switch line.type {
             case "record" where line.id != nil && line.sequence != nil: records.append(line)
             case "run" where line.id != nil && line.plan != nil:
                 if !runs.contains(where: { $0.id == line.id }) { counts.runs += 1 }
                 runs.append(line)
-            case "event" where line.sequence != nil && holds(Event.self, line),
-                "intent" where line.sequence != nil && holds(Effect.self, line):
+            case "event" where line.sequence != nil && holds(RunEvent.self, line),
+                "intent" where line.sequence != nil && holds(RunEffect.self, line):
                 entries.append(line)
                 counts.entries += 1
             case "sample" where line.run != nil:
@@ -186,7 +191,7 @@ extension HistoryTransfer {
         }
 
         /// One entry that cannot be read would make the whole record unreadable.
-        private func holds<Value: Decodable>(_ type: Value.Type, _ line: Line) -> Bool {
+        private func holds<Value: Decodable>(_ type: Value.Type, _ line: ExportLine) -> Bool {
             tryOrLog { try JSONDecoder().decode(type, from: Data((line.body ?? "").utf8)) } != nil
         }
     }

@@ -42,7 +42,7 @@ extension HistoryTransfer {
     }
 
     /// One process's looks through one probe are known by its name and when they began.
-    static func store(_ history: Reader, probesIn db: Database) throws {
+    static func store(_ history: ExportParser, probesIn db: Database) throws {
         for probe in history.probes {
             let line = probe.line
             let key: StatementArguments = [line.workloads, line.name, line.at]
@@ -77,7 +77,7 @@ extension HistoryTransfer {
             }
         }
         if let line = history.promises, let at = line.at, let text = line.body {
-            try ObservationFile.insert(promises: text, at: at, db)
+            try ObservationDatabase.insert(promises: text, at: at, db)
         }
         for line in history.labels {
             try db.execute(sql: "INSERT OR IGNORE INTO labels VALUES (?, ?)", arguments: [line.name, line.body])

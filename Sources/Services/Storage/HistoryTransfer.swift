@@ -22,7 +22,7 @@ package enum HistoryTransfer {
     /// - Parameter cluster: the cluster's identity, where it is known.
     package static func export(
         journal: SQLiteJournal?,
-        observations: ObservationFile?,
+        observations: ObservationDatabase?,
         cluster: String? = nil,
         to write: @escaping @Sendable (String) throws -> Void
     ) async throws -> Counts {
@@ -41,7 +41,7 @@ package enum HistoryTransfer {
         let terms =
             "SELECT terms.*, \(runColumns) FROM terms JOIN runs ON runs.id = terms.key ORDER BY terms.run, terms.id"
         for row in try Row.fetchAll(db, sql: terms) {
-            let term = Term(row)
+            let term = RunOwnership(row)
             let sql = "SELECT count(*) FROM samples WHERE run = ?"
             let samples = try Int.fetchOne(db, sql: sql, arguments: [term.key]) ?? 0
             try write(
@@ -63,7 +63,7 @@ package enum HistoryTransfer {
 
     private static let runColumns = "started_at, started_by, cluster, plan"
 
-    private static func entries(of term: Term, _ db: Database, _ write: (String) throws -> Void) throws -> Int {
+    private static func entries(of term: RunOwnership, _ db: Database, _ write: (String) throws -> Void) throws -> Int {
         var count = try dump(db, "SELECT sequence, at, effect FROM intents WHERE run = ?", term.key) {
             try write(line("intent", ["run": term.id, "sequence": $0[0], "at": $0[1], "body": $0[2]]))
         }

@@ -13,12 +13,12 @@ package struct RunLock: ~Copyable {
         let path = journal + ".lock"
         descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else {
-            throw Objection("cannot open \(path): \(String(cString: strerror(errno))); name another --state-dir")
+            throw UserError("cannot open \(path): \(String(cString: strerror(errno))); name another --state-dir")
         }
         guard Self.take(descriptor) else {
             let holder = Self.holder(descriptor)
             close(descriptor)
-            throw Objection(
+            throw UserError(
                 "a run on this cluster is at work already\(holder): check it with `evenkeel status`, "
                     + "stop it with `evenkeel pause`"
             )

@@ -3,7 +3,7 @@ import GRDB
 package import Rollout
 
 /// How far somebody has read a run that may still be at work.
-package struct JournalPlace: Hashable, Sendable {
+package struct JournalPosition: Hashable, Sendable {
     /// Under which key the run writes now; nil before the first reading.
     fileprivate var key: String?
     fileprivate var event: Int64 = 0
@@ -18,18 +18,18 @@ package struct JournalTail: Sendable {
     package var isWhole: Bool
     package var events: [RecordedEvent]
     /// Of a whole run, the last of each workload and budget.
-    package var samples: [HealthSample]
+    package var samples: [RunHealthSample]
 }
 
 extension SQLiteJournal {
     /// Reads on from `place`, which moves to the end.
     ///
     /// A run that another machine has taken over meanwhile is read from its beginning.
-    package func follow(_ run: String, from place: inout JournalPlace) async throws -> JournalTail {
+    package func follow(_ run: String, from place: inout JournalPosition) async throws -> JournalTail {
         let old = place
         let (tail, new) = try await read { [file] db in
-            let key = try Succession(of: run, db).parts.last?.key ?? run
-            var new = JournalPlace()
+            let key = try RunOwnershipChain(of: run, db).parts.last?.key ?? run
+            var new = JournalPosition()
             new.key = key
             new.event =
                 try Int64.fetchOne(db, sql: "SELECT max(sequence) FROM events WHERE run = ?", arguments: [key]) ?? 0
@@ -63,18 +63,18 @@ extension SQLiteJournal {
         }
     }
 
-    private static func samples(under key: String, after sequence: Int64, _ db: Database) throws -> [HealthSample] {
+    private static func samples(under key: String, after sequence: Int64, _ db: Database) throws -> [RunHealthSample] {
         let sql = "SELECT * FROM samples WHERE run = ? AND sequence > ? ORDER BY sequence"
-        return try Row.fetchAll(db, sql: sql, arguments: [key, sequence]).compactMap(SampleRow.sample)
+        return try Row.fetchAll(db, sql: sql, arguments: [key, sequence]).compactMap(HealthSampleRow.sample)
     }
 
-    private static func lastSamples(of run: String, _ db: Database) throws -> [HealthSample] {
+    private static func lastSamples(of run: String, _ db: Database) throws -> [RunHealthSample] {
         let sql = """
             SELECT * FROM samples WHERE sequence IN
               (SELECT max(sequence) FROM samples WHERE run = ? GROUP BY kind, subject) ORDER BY sequence
             """
-        return try Succession(of: run, db).parts.flatMap { part in
-            try Row.fetchAll(db, sql: sql, arguments: [part.key]).compactMap(SampleRow.sample)
+        return try RunOwnershipChain(of: run, db).parts.flatMap { part in
+            try Row.fetchAll(db, sql: sql, arguments: [part.key]).compactMap(HealthSampleRow.sample)
         }
     }
 }

@@ -12,7 +12,7 @@ extension SQLiteJournal: RunJournal {
                 return
             }
             try Self.insert(run, db)
-            try Term.next(of: run.id, key: run.id, db).insert(db)
+            try RunOwnership.next(of: run.id, key: run.id, db).insert(db)
         }
     }
 
@@ -23,7 +23,7 @@ extension SQLiteJournal: RunJournal {
         )
     }
 
-    package func intend(_ effect: Effect, run: String, at instant: Instant) async throws {
+    package func intend(_ effect: RunEffect, run: String, at instant: Instant) async throws {
         let text = try Self.text(effect)
         try await write { [file] db in
             try Self.require(run, db, file)
@@ -34,11 +34,11 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    package func record(_ event: Event, run: String, at instant: Instant) async throws {
+    package func record(_ event: RunEvent, run: String, at instant: Instant) async throws {
         let text = try Self.text(event)
         try await write { [file] db in
             try Self.require(run, db, file)
-            var sealing = try Sealing(after: run, db)
+            var sealing = try EventRowWriter(after: run, db)
             try sealing.insert(
                 text,
                 kind: Self.kind(in: text),
@@ -51,12 +51,12 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    package func observe(_ samples: [HealthSample], run: String) async throws {
+    package func observe(_ samples: [RunHealthSample], run: String) async throws {
         if samples.isEmpty { return }
         try await writeUnsynced { [file] db in
             try Self.require(run, db, file)
-            let statement = try db.makeStatement(sql: SampleRow.insertion)
-            for sample in samples { try statement.execute(arguments: SampleRow.arguments(sample, run: run)) }
+            let statement = try db.makeStatement(sql: HealthSampleRow.insertion)
+            for sample in samples { try statement.execute(arguments: HealthSampleRow.arguments(sample, run: run)) }
         }
     }
 
@@ -100,23 +100,23 @@ extension SQLiteJournal: RunJournal {
         try await read { [file] db in try Self.story(of: run, db, file) }
     }
 
-    package func samples(of run: String) async throws -> [HealthSample] { try await samples(of: run, named: nil) }
+    package func samples(of run: String) async throws -> [RunHealthSample] { try await samples(of: run, named: nil) }
 
     /// Only those of these workloads.
-    package func samples(of run: String, about workloads: Set<WorkloadID>) async throws -> [HealthSample] {
+    package func samples(of run: String, about workloads: Set<WorkloadID>) async throws -> [RunHealthSample] {
         try await samples(of: run, named: workloads.map(\.description).sorted())
     }
 
-    private func samples(of run: String, named names: [String]?) async throws -> [HealthSample] {
+    private func samples(of run: String, named names: [String]?) async throws -> [RunHealthSample] {
         try await read { [file] db in
             let marks = names.map { $0.map { _ in "?" }.joined(separator: ", ") }
             let choice = marks.map { "AND kind = 'workload' AND subject IN (\($0))" } ?? ""
             let sql = "SELECT * FROM samples WHERE run = ? AND at <= ? \(choice) ORDER BY sequence"
-            let succession = try Succession(of: run, db)
+            let succession = try RunOwnershipChain(of: run, db)
             return try (succession.retold + succession.parts).flatMap { part in
                 let place: StatementArguments = [part.key, part.until ?? .max]
                 return try Row.fetchAll(db, sql: sql, arguments: place + StatementArguments(names ?? [])).map { row in
-                    guard let sample = SampleRow.sample(row) else {
+                    guard let sample = HealthSampleRow.sample(row) else {
                         throw HistoryError.unreadable(file: file, run: run, sequence: row["sequence"])
                     }
                     return sample
@@ -126,7 +126,7 @@ extension SQLiteJournal: RunJournal {
     }
 
     static func story(of run: String, _ db: Database, _ file: String) throws -> [RecordedEvent] {
-        try Succession(of: run, db).parts.flatMap { part in
+        try RunOwnershipChain(of: run, db).parts.flatMap { part in
             let events = try events(under: part.key, after: part.after, db, file)
             return part.until.map { end in events.filter { $0.at.milliseconds <= end } } ?? events
         }
@@ -150,22 +150,22 @@ extension SQLiteJournal: RunJournal {
 }
 
 /// What a run was about to do.
-package struct RecordedIntent: Hashable, Sendable {
+package struct JournaledPendingEffect: Hashable, Sendable {
     /// The entry's place among the run's intents and events.
     package var sequence: Int64
     package var at: Instant
-    package var effect: Effect
+    package var effect: RunEffect
 }
 
 // MARK: - Beyond the port
 
 extension SQLiteJournal {
     /// A run's intents in the order they were written, for audits.
-    package func intents(of run: String) async throws -> [RecordedIntent] {
+    package func intents(of run: String) async throws -> [JournaledPendingEffect] {
         try await read { [file] db in
             let sql = "SELECT sequence, at, effect AS body FROM intents WHERE run = ? ORDER BY sequence"
             return try Row.fetchAll(db, sql: sql, arguments: [run]).map { row in
-                RecordedIntent(
+                JournaledPendingEffect(
                     sequence: row["sequence"],
                     at: Instant(milliseconds: row["at"]),
                     effect: try Self.value(in: row, of: run, file)
@@ -236,7 +236,7 @@ extension SQLiteJournal {
     static func checkedSeal(of row: Row, after previous: Int64, _ run: String, _ file: String) throws -> Int64 {
         guard let seal = row["seal"] as Int64? else { return 0 }
         let sequence: Int64 = row["sequence"]
-        guard seal == Seal.of(sequence: sequence, at: row["at"], text: row["body"], after: previous) else {
+        guard seal == RowChecksum.of(sequence: sequence, at: row["at"], text: row["body"], after: previous) else {
             throw HistoryError.broken(file: file, run: run, sequence: sequence)
         }
         return seal

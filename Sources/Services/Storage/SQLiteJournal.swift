@@ -12,9 +12,9 @@ package final class SQLiteJournal: Sendable {
     package let file: String
     let database: any DatabaseWriter
     /// Nil where nothing is written.
-    private let reserve: DiskReserve?
+    private let reserve: JournalDiskSpaceReserveFile?
 
-    private init(file: String, database: any DatabaseWriter, reserve: DiskReserve? = nil) {
+    private init(file: String, database: any DatabaseWriter, reserve: JournalDiskSpaceReserveFile? = nil) {
         self.file = file
         self.database = database
         self.reserve = reserve
@@ -25,7 +25,7 @@ package final class SQLiteJournal: Sendable {
     /// Opens the file for writing; makes it, and its folder, where they are missing.
     package static func open(path: String) throws(HistoryError) -> SQLiteJournal {
         try StateFile.prepare(path)
-        let reserve = DiskReserve(for: path)
+        let reserve = JournalDiskSpaceReserveFile(for: path)
         return try guarded(path) {
             do {
                 return try open(path, reserve)
@@ -36,13 +36,13 @@ package final class SQLiteJournal: Sendable {
         }
     }
 
-    private static func open(_ path: String, _ reserve: DiskReserve) throws -> SQLiteJournal {
+    private static func open(_ path: String, _ reserve: JournalDiskSpaceReserveFile) throws -> SQLiteJournal {
         let pool = try DatabasePool(path: path, configuration: configuration())
         try pool.writeWithoutTransaction { db in
-            try Schema.check(db, file: path)
+            try JournalSchema.check(db, file: path)
             try db.execute(sql: "PRAGMA synchronous = FULL")
         }
-        try Schema.migrator.migrate(pool)
+        try JournalSchema.migrator.migrate(pool)
         // A damaged page is better known before the first cordon than amid a wave.
         // On the writing connection: one that only reads would keep the log from being merged at the end.
         let verdict = try pool.writeWithoutTransaction { try String.fetchOne($0, sql: "PRAGMA quick_check(1)") }
@@ -57,17 +57,17 @@ package final class SQLiteJournal: Sendable {
     package static func openForReading(path: String) throws(HistoryError) -> SQLiteJournal {
         guard StateFile.exists(path) else { throw .noRuns(file: path) }
         return try guarded(path) {
-            let queue = try RecordReader.open(path, configuration())
+            let queue = try ReadOnlySQLite.open(path, configuration())
             let isReady = try queue.read { db in
-                try Schema.check(db, file: path)
-                if try Schema.migrator.hasCompletedMigrations(db) { return true }
+                try JournalSchema.check(db, file: path)
+                if try JournalSchema.migrator.hasCompletedMigrations(db) { return true }
                 // A process that died early has left a file without runs.
                 guard try db.tableExists("runs") else { throw HistoryError.noRuns(file: path) }
                 return false
             }
             if isReady { return SQLiteJournal(file: path, database: queue) }
-            let copy = try RecordReader.copy(queue, configuration())
-            try Schema.migrator.migrate(copy)
+            let copy = try ReadOnlySQLite.copy(queue, configuration())
+            try JournalSchema.migrator.migrate(copy)
             return SQLiteJournal(file: path, database: copy)
         }
     }

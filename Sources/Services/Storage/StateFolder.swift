@@ -78,7 +78,7 @@ package enum StateFolder {
     /// - Throws: ``Ports/Objection`` where the folder has the runs of another cluster.
     package static func requireIdentity(_ identity: String?, of folder: String) throws {
         guard let identity, let present = self.identity(of: folder), present != identity else { return }
-        throw Objection(
+        throw UserError(
             "\(folder): holds the runs of another cluster (\(present), not \(identity)): name another folder with --state-dir"
         )
     }
@@ -109,12 +109,12 @@ package enum StateFolder {
             )
         }
         guard let only = names.first else {
-            throw Objection(
+            throw UserError(
                 "no run is recorded in \(root): run one first, or name another folder with --state-dir\(elsewhere)"
             )
         }
         if names.count > 1 {
-            throw Objection(
+            throw UserError(
                 "several clusters are recorded in \(root): choose one with --cluster-name (\(known))"
             )
         }
@@ -141,13 +141,13 @@ package enum StateFolder {
     private static func recorded(in folder: String, _ fix: String) throws -> String {
         let files = [journal, drains, observations].map { "\(folder)/\($0)" }
         if files.contains(where: FileManager.default.fileExists) { return files[0] }
-        throw Objection("nothing is recorded in \(folder): \(fix)\(elsewhere)")
+        throw UserError("nothing is recorded in \(folder): \(fix)\(elsewhere)")
     }
 
     /// - Throws: where no run was ever recorded in the file.
     package static func require(_ file: String) throws {
         guard FileManager.default.fileExists(atPath: file) else {
-            throw Objection(
+            throw UserError(
                 "no run is recorded in \(file): begin one with `evenkeel run PLAN`, or name the --state-dir and --config "
                     + "that it was begun with\(elsewhere)"
             )

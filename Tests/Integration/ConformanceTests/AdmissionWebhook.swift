@@ -5,7 +5,7 @@ import TestSupport
 
 /// A server that the lab's API server asks before each eviction.
 final class AdmissionWebhook: Sendable {
-    struct Refusal: Sendable {
+    struct EvictionDenial: Sendable {
         var code: Int
         var message: String
     }
@@ -13,24 +13,24 @@ final class AdmissionWebhook: Sendable {
     fileprivate static let resource = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
 
     /// Nil where the pod of that name may leave.
-    private let judge: @Sendable (_ pod: String) -> Refusal?
+    private let judge: @Sendable (_ pod: String) -> EvictionDenial?
     private let refusals = Mutex<Set<String>>([])
 
-    private init(_ judge: @escaping @Sendable (String) -> Refusal?) { self.judge = judge }
+    private init(_ judge: @escaping @Sendable (String) -> EvictionDenial?) { self.judge = judge }
 
     /// Names of the pods whose eviction was refused.
     var refused: Set<String> { refusals.withLock { $0 } }
 
     /// Asks `judge` about every pod that is to be evicted while `body` runs.
     static func with(
-        on lab: Lab,
-        judge: @escaping @Sendable (_ pod: String) -> Refusal?,
+        on lab: LabCluster,
+        judge: @escaping @Sendable (_ pod: String) -> EvictionDenial?,
         _ body: (AdmissionWebhook) async throws -> Void
     ) async throws {
         let webhook = AdmissionWebhook(judge)
         func text(_ name: String) throws -> String { try String(contentsOfFile: lab.path(name), encoding: .utf8) }
-        let front = TLSFront(certificate: try text("pki/apiserver.crt"), key: try text("pki/apiserver.key"))
-        try await WebServer.serve { asked in
+        let front = TLSProxy(certificate: try text("pki/apiserver.crt"), key: try text("pki/apiserver.key"))
+        try await TestWebServer.serve { asked in
             .text(webhook.answer(to: asked.body), ["Content-Type": "application/json"])
         } _: { web in
             do {
@@ -46,7 +46,7 @@ final class AdmissionWebhook: Sendable {
         }
     }
 
-    private static func configuration(port: Int, _ lab: Lab) throws -> String {
+    private static func configuration(port: Int, _ lab: LabCluster) throws -> String {
         let authority = try Data(contentsOf: URL(fileURLWithPath: lab.path("pki/ca.crt"))).base64EncodedString()
         return """
             {"metadata":{"name":"guard"},"webhooks":[{"name":"guard.lab.invalid","sideEffects":"None",\
@@ -70,7 +70,7 @@ final class AdmissionWebhook: Sendable {
     }
 }
 
-extension Lab {
+extension LabCluster {
     /// Whether or not there is one.
     func forgetWebhook() async {
         try? await remove("\(AdmissionWebhook.resource)/guard")

@@ -2,7 +2,7 @@ import Foundation
 
 /// What the API server wrote down of one user's requests.
 struct AuditLog: Sendable {
-    struct Request: Hashable, Sendable {
+    struct AuditedRequest: Hashable, Sendable {
         let id: String
         let verb: String
         /// As `pods/eviction`.
@@ -26,14 +26,14 @@ struct AuditLog: Sendable {
     private let start: UInt64
 
     /// From now on.
-    init(_ lab: Lab) {
+    init(_ lab: LabCluster) {
         file = lab.folder.appendingPathComponent("logs/audit.log")
         let handle = try? FileHandle(forReadingFrom: file)
         start = (try? handle?.seekToEnd()) ?? 0
     }
 
     /// Every request once, also one that is answered at length.
-    func requests(of user: User) throws -> [Request] {
+    func requests(of user: User) throws -> [AuditedRequest] {
         try requests { $0.contains("\"username\":\"\(user.rawValue)\"") }
     }
 
@@ -46,11 +46,11 @@ struct AuditLog: Sendable {
         .filter { $0.resource == "pods" && $0.code == 200 }.map(\.object)
     }
 
-    private func requests(where isMeant: (Substring) -> Bool) throws -> [Request] {
+    private func requests(where isMeant: (Substring) -> Bool) throws -> [AuditedRequest] {
         let handle = try FileHandle(forReadingFrom: file)
         try handle.seek(toOffset: start)
         let text = String(decoding: try handle.readToEnd() ?? Data(), as: UTF8.self)
-        var requests: [String: Request] = [:]
+        var requests: [String: AuditedRequest] = [:]
         var order: [String] = []
         // A server that was killed leaves half a line behind.
         for line in text.split(separator: "\n") where isMeant(line) {
@@ -60,7 +60,7 @@ struct AuditLog: Sendable {
                 object.string("resource") ?? entry.string("requestURI") ?? "", object.string("subresource"),
             ]
             if requests[id] == nil { order.append(id) }
-            requests[id] = Request(
+            requests[id] = AuditedRequest(
                 id: id,
                 verb: entry.string("verb") ?? "",
                 resource: resource.compactMap { $0 }.joined(separator: "/"),
@@ -72,11 +72,11 @@ struct AuditLog: Sendable {
     }
 
     /// What is wrong with a user's evictions, and with deletions beside them.
-    func faults(of user: User, in seen: Observation) throws -> [String] {
+    func faults(of user: User, in seen: ClusterRecording) throws -> [String] {
         let requests = try requests(of: user)
         let evicted = requests.filter { $0.resource == "pods/eviction" && $0.code == 201 }.map(\.object)
         let deleted = requests.filter { $0.verb.hasPrefix("delete") && $0.resource == "pods" }
-        return EvictionJudge(seen, evicted: evicted, deleted: try deletions(but: user)).faults
+        return EvictionAuditor(seen, evicted: evicted, deleted: try deletions(but: user)).faults
             + deleted.map { "\($0.object) was deleted past its budget" }
     }
 }

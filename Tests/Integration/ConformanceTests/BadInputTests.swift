@@ -4,7 +4,7 @@ import Testing
 extension Conformance {
     /// What cannot work is said in one line, and leaves the cluster as it was.
     @Suite(.wholeLab) struct BadInputTests {
-        enum Kubeconfig: String, CaseIterable, Sendable {
+        enum BrokenKubeconfig: String, CaseIterable, Sendable {
             case missing
             case withoutCurrentContext
             case refusedConnection
@@ -14,7 +14,7 @@ extension Conformance {
             case powerlessUser
 
             /// Writes it under a name that gives no hint of what is wrong with it.
-            func write(for lab: Lab, in scratch: Scratch) throws -> String {
+            func write(for lab: LabCluster, in scratch: TestTempFolder) throws -> String {
                 switch self {
                 case .missing: scratch.path("no-such-file")
                 case .withoutCurrentContext: try edited(lab, scratch, "current-context: lab\n", "")
@@ -39,25 +39,30 @@ extension Conformance {
                 }
             }
 
-            private func edited(_ lab: Lab, _ scratch: Scratch, _ old: String, _ new: String) throws -> String {
+            private func edited(
+                _ lab: LabCluster,
+                _ scratch: TestTempFolder,
+                _ old: String,
+                _ new: String
+            ) throws -> String {
                 let text = try String(contentsOfFile: lab.kubeconfig("admin"), encoding: .utf8)
                 try #require(text.contains(old))
                 return try scratch.write("cluster.conf", text.replacing(old, with: new))
             }
 
-            private func copied(_ lab: Lab, _ scratch: Scratch, _ name: String) throws -> String {
+            private func copied(_ lab: LabCluster, _ scratch: TestTempFolder, _ name: String) throws -> String {
                 try scratch.write("cluster.conf", String(contentsOfFile: lab.kubeconfig(name), encoding: .utf8))
             }
         }
 
-        @Test(arguments: Kubeconfig.allCases)
-        func `planning says in one line why it cannot reach the cluster`(kubeconfig: Kubeconfig) async throws {
-            let lab = try Lab.required()
-            try await Scratch.with { scratch in
+        @Test(arguments: BrokenKubeconfig.allCases)
+        func `planning says in one line why it cannot reach the cluster`(kubeconfig: BrokenKubeconfig) async throws {
+            let lab = try LabCluster.required()
+            try await TestTempFolder.with { scratch in
                 let playbook = try lab.writePlaybook(in: scratch, marks: scratch.folder.path)
                 let file = try kubeconfig.write(for: lab, in: scratch)
                 let before = try await lab.fingerprint()
-                let result = try await Evenkeel().run(
+                let result = try await EvenkeelExecutable().run(
                     "plan",
                     "service",
                     "--playbook",
@@ -72,13 +77,13 @@ extension Conformance {
             }
         }
 
-        @Test(arguments: Kubeconfig.allCases)
-        func `a run that cannot reach the cluster changes nothing`(kubeconfig: Kubeconfig) async throws {
-            let lab = try Lab.required()
-            try await Scratch.with { scratch in
+        @Test(arguments: BrokenKubeconfig.allCases)
+        func `a run that cannot reach the cluster changes nothing`(kubeconfig: BrokenKubeconfig) async throws {
+            let lab = try LabCluster.required()
+            try await TestTempFolder.with { scratch in
                 let playbook = try lab.writePlaybook(in: scratch, marks: scratch.folder.path)
                 let settings = try lab.writeSettings(in: scratch)
-                let plan = try await Evenkeel().run(
+                let plan = try await EvenkeelExecutable().run(
                     "plan",
                     "service",
                     "--playbook",
@@ -92,7 +97,7 @@ extension Conformance {
                 let file = try scratch.write("plan.json", plan.output)
                 let kubeconfigFile = try kubeconfig.write(for: lab, in: scratch)
                 let before = try await lab.fingerprint()
-                let result = try await Evenkeel().run(
+                let result = try await EvenkeelExecutable().run(
                     "run",
                     file,
                     "--kubeconfig",
@@ -107,7 +112,7 @@ extension Conformance {
             }
         }
 
-        private func expectOneLine(_ result: Command.Result, _ kubeconfig: Kubeconfig) {
+        private func expectOneLine(_ result: ChildProcessCommand.Result, _ kubeconfig: BrokenKubeconfig) {
             #expect(result.status != 0)
             let lines = result.errors.split(separator: "\n")
             #expect(lines.count == 1, "\(result.errors)")

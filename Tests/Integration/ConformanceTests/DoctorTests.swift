@@ -4,10 +4,10 @@ extension Conformance {
     /// `evenkeel doctor` on a control plane with a real etcd and machines to log in to.
     @Suite(.wholeLab) struct DoctorTests {
         @Test func `it finds etcd well, and looks at every machine`() async throws {
-            let lab = try Lab.required()
-            try await Scratch.with { scratch in
+            let lab = try LabCluster.required()
+            try await TestTempFolder.with { scratch in
                 let options = ["--kubeconfig", lab.kubeconfig("admin"), "--config", try lab.writeSettings(in: scratch)]
-                let result = try await Evenkeel().run(["doctor", "--ssh", "--output", "json"] + options)
+                let result = try await EvenkeelExecutable().run(["doctor", "--ssh", "--output", "json"] + options)
                 let json = try #require(JSONObject(text: result.output), "\(result.errors)")
                 let checks = json.objects("findings").compactMap { $0.string("check") }
                 // How full this machine's disks are, and what its clients use, is not the lab's.

@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// A node with 100 pods under 20 budgets, drained by `evenkeel drain` and by `kubectl drain` on the same cluster.
-    @Suite(.wholeLab, .enabled(if: Peer.isWanted, "set EVENKEEL_SOAK, and install kubectl"))
+    @Suite(.wholeLab, .enabled(if: KubectlComparison.isWanted, "set EVENKEEL_SOAK, and install kubectl"))
     struct DrainComparisonTests {
         /// Takes only pods that tolerate its taint, so that few others are in the way.
         private static let node = "node-8"
@@ -11,14 +11,14 @@ extension Conformance {
         private static let replicas = 5
 
         @Test func `it takes no longer than kubectl, and asks the API server less`() async throws {
-            let lab = try Lab.required()
+            let lab = try LabCluster.required()
             let ours = try await drain(on: lab, .token, "random-ours") { scratch in
                 let options = ["--kubeconfig", lab.kubeconfig("admin-token"), "--state-dir", scratch.path("state")]
-                return try await Evenkeel().run(["drain", Self.node] + options)
+                return try await EvenkeelExecutable().run(["drain", Self.node] + options)
             }
             let theirs = try await drain(on: lab, .peer, "random-theirs") { scratch in
                 let options = ["--kubeconfig", lab.kubeconfig("peer"), "--ignore-daemonsets", "--delete-emptydir-data"]
-                return try await Command(
+                return try await ChildProcessCommand(
                     "kubectl",
                     ["drain", Self.node] + options,
                     environment: ["HOME": scratch.folder.path]
@@ -33,10 +33,10 @@ extension Conformance {
 
         /// Fills the node, drains it, and empties the cluster of it all again.
         private func drain(
-            on lab: Lab,
+            on lab: LabCluster,
             _ user: AuditLog.User,
             _ namespace: String,
-            _ command: (Scratch) async throws -> Command.Result
+            _ command: (TestTempFolder) async throws -> ChildProcessCommand.Result
         ) async throws -> (time: Duration, requests: Int) {
             try await lab.mend()
             for node in lab.nodes where node != Self.node { try await lab.setUnschedulable(true, node) }
@@ -44,7 +44,7 @@ extension Conformance {
             for node in lab.nodes where node != Self.node { try await lab.setUnschedulable(false, node) }
             let audit = AuditLog(lab)
             let start = ContinuousClock.now
-            let result = try await Scratch.with { try await command($0) }
+            let result = try await TestTempFolder.with { try await command($0) }
             let time = start.duration(to: .now)
             #expect(result.status == 0, "\(result.errors)")
             let left = try await lab.podsThatMove(on: Self.node)
@@ -55,7 +55,7 @@ extension Conformance {
             return (time, requests.count)
         }
 
-        private func create(_ namespace: String, on lab: Lab) async throws {
+        private func create(_ namespace: String, on lab: LabCluster) async throws {
             try await lab.create("/api/v1/namespaces", #"{"metadata":{"name":"\#(namespace)"}}"#)
             for app in 0..<Self.apps {
                 let labels = "{\"app\":\"app\(app)\"}"
@@ -83,7 +83,7 @@ extension Conformance {
     }
 }
 
-private enum Peer {
+private enum KubectlComparison {
     static var isWanted: Bool {
         let soaks = Int(ProcessInfo.processInfo.environment["EVENKEEL_SOAK"] ?? "") ?? 0
         let path = ProcessInfo.processInfo.environment["PATH"] ?? ""

@@ -1,5 +1,5 @@
 /// What the observer takes from a pod.
-struct PodFact: Hashable, Sendable {
+struct ObservedPod: Hashable, Sendable {
     let uid: String
     let name: String
     /// `NAMESPACE/APP`, after the `app` label that every workload of the lab gives its pods.
@@ -43,7 +43,7 @@ struct PodFact: Hashable, Sendable {
 }
 
 /// What the observer takes from a node.
-struct NodeFact: Hashable, Sendable {
+struct ObservedNode: Hashable, Sendable {
     let name: String
     let cordoned: Bool
     let annotations: [String]
@@ -57,7 +57,7 @@ struct NodeFact: Hashable, Sendable {
 }
 
 /// A budget's rule, and the workload it is for.
-struct BudgetFact: Hashable, Sendable {
+struct ObservedPDB: Hashable, Sendable {
     enum Rule: Hashable, Sendable {
         case minAvailable(Amount)
         case maxUnavailable(Amount)
@@ -77,7 +77,7 @@ struct BudgetFact: Hashable, Sendable {
     }
 
     /// What the API server grants evictions by.
-    struct Ledger: Hashable, Sendable {
+    struct PDBStatus: Hashable, Sendable {
         var allowed = 0
         var healthy = 0
         var desired = Int.max
@@ -92,9 +92,9 @@ struct BudgetFact: Hashable, Sendable {
     let name: String
     let workload: String
     let rule: Rule
-    let ledger: Ledger
+    let ledger: PDBStatus
 
-    init(name: String, workload: String, rule: Rule, ledger: Ledger = Ledger()) {
+    init(name: String, workload: String, rule: Rule, ledger: PDBStatus = PDBStatus()) {
         self.name = name
         self.workload = workload
         self.rule = rule
@@ -117,7 +117,7 @@ struct BudgetFact: Hashable, Sendable {
             return nil
         }
         let status = budget.object("status")
-        ledger = Ledger(
+        ledger = PDBStatus(
             allowed: status.integer("disruptionsAllowed") ?? 0,
             healthy: status.integer("currentHealthy") ?? 0,
             desired: status.integer("desiredHealthy") ?? .max,

@@ -5,9 +5,9 @@ extension Conformance {
     /// What a new user types, with a kubeconfig and an SSH key.
     @Suite(.wholeLab) struct FirstPlanTests {
         @Test func `three commands lead from a kubeconfig to a plan of one's own cluster`() async throws {
-            let lab = try Lab.required()
-            try await Scratch.with { scratch in
-                let evenkeel = try Evenkeel()
+            let lab = try LabCluster.required()
+            try await TestTempFolder.with { scratch in
+                let evenkeel = try EvenkeelExecutable()
                 func type(_ words: String...) async throws -> String {
                     let result = try await evenkeel.run(words)
                     return result.output + result.errors

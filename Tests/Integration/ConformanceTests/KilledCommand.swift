@@ -1,8 +1,8 @@
 import Foundation
 import Synchronization
 
-extension Command {
-    struct Life: Sendable {
+extension ChildProcessCommand {
+    struct KillResult: Sendable {
         /// It was killed amid its work; else it had come to its end by itself.
         let wasKilled: Bool
         let status: Int32
@@ -12,7 +12,7 @@ extension Command {
     }
 
     /// Runs it, and kills it some time after a line of its standard error for which `isMoment` holds.
-    func run(killing pause: Duration = .zero, after isMoment: @escaping (String) -> Bool) async throws -> Life {
+    func run(killing pause: Duration = .zero, after isMoment: @escaping (String) -> Bool) async throws -> KillResult {
         let process = prepared()
         process.standardInput = FileHandle.nullDevice
         process.standardOutput = FileHandle.nullDevice
@@ -33,7 +33,7 @@ extension Command {
             }
         }
         defer { kill(process.processIdentifier, SIGKILL) }
-        var cutter = LineCutter()
+        var cutter = ChunkedLineSplitter()
         var lines: [String] = []
         var isDoomed = false
         for await piece in pieces {
@@ -49,6 +49,6 @@ extension Command {
         if Task.isCancelled { kill(process.processIdentifier, SIGKILL) }
         process.waitUntilExit()
         let wasKilled = process.terminationReason == .uncaughtSignal && process.terminationStatus == SIGKILL
-        return Life(wasKilled: wasKilled, status: process.terminationStatus, lines: lines)
+        return KillResult(wasKilled: wasKilled, status: process.terminationStatus, lines: lines)
     }
 }

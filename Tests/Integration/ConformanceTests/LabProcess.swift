@@ -93,7 +93,7 @@ struct LabProcess: Sendable {
 
     /// It ends with the lab.
     @discardableResult static func start(_ program: String, _ arguments: [String]) async throws -> pid_t {
-        let started = try await Command("bash", ["-c", script, program] + arguments).run()
+        let started = try await ChildProcessCommand("bash", ["-c", script, program] + arguments).run()
         guard let id = pid_t(started.output.trimmingCharacters(in: .newlines)) else {
             throw LabProcessError.missing("\(program): \(started.errors)")
         }

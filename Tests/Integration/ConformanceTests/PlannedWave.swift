@@ -43,7 +43,7 @@ struct PlannedWave {
     }
 
     /// Cordons the nodes, evicts their pods round by round, and gives the nodes back.
-    func carryOut(on lab: Lab, _ observer: Observer) async throws {
+    func carryOut(on lab: LabCluster, _ observer: IndependentClusterObserver) async throws {
         for node in nodes.sorted() { try await lab.setUnschedulable(true, node) }
         var left = moves
         var away: [String: Int] = [:]
@@ -67,7 +67,7 @@ struct PlannedWave {
 
     private func waitForReplacements(
         of gone: Set<String>,
-        _ observer: Observer,
+        _ observer: IndependentClusterObserver,
         _ away: [String: Int]
     ) async throws {
         let nodes = nodes
@@ -84,12 +84,12 @@ struct PlannedWave {
     }
 }
 
-extension Lab {
+extension LabCluster {
     /// The plan file of a service of these nodes.
     func plan(for nodes: Set<String>) async throws -> JSONObject {
         let selector = "kubernetes.io/hostname in (\(nodes.sorted().joined(separator: ",")))"
         let options = ["--kubeconfig", kubeconfig("admin"), "--selector", selector, "--max-out", "3"]
-        let plan = try await Evenkeel().run(["plan", "maintenance", "--output", "json"] + options)
+        let plan = try await EvenkeelExecutable().run(["plan", "maintenance", "--output", "json"] + options)
         // 3 says that nothing could be planned.
         try #require(plan.status == 0 || plan.status == 3, "plan: \(plan.errors)\(plan.output)")
         return try #require(JSONObject(text: plan.output), "plan printed no JSON")
@@ -118,7 +118,8 @@ extension Lab {
         type: String = "application/json"
     ) async throws -> String {
         let options = ["--output", "/dev/null", "--write-out", "%{http_code}"]
-        return try await Command("curl", options + curl(method, resource, body: body, type: type)).run().output
+        return try await ChildProcessCommand("curl", options + curl(method, resource, body: body, type: type)).run()
+            .output
     }
 
     /// The controller counts a little later than the pods become ready.
@@ -127,7 +128,7 @@ extension Lab {
     fileprivate func waitUntilBudgetsAreWhole(but away: [String: Int]) async throws {
         try await until("the budgets' pods are all healthy") { lab in
             let budgets = try await lab.request("GET", lab.budgets()).objects("items")
-            return budgets.compactMap(BudgetFact.init).filter { budget in
+            return budgets.compactMap(ObservedPDB.init).filter { budget in
                 budget.ledger.healthy + away[budget.workload, default: 0] != budget.ledger.expected
             }.map(\.name)
         }

@@ -12,10 +12,10 @@ extension Conformance {
         @Test func `probes measure the downtime that was within an interval, and none where there was none`()
             async throws
         {
-            let lab = try Lab.required()
-            try await Scratch.with { scratch in
+            let lab = try LabCluster.required()
+            try await TestTempFolder.with { scratch in
                 var text = ""
-                let seen = try await Observer.watching(lab) { observer in
+                let seen = try await IndependentClusterObserver.watching(lab) { observer in
                     text = try await Self.service(nodeOf: "shop/solo", lab, scratch, observer)
                 }
                 let end = ContinuousClock.now
@@ -47,13 +47,13 @@ extension Conformance {
         /// Services the node that the workload's only pod is on, and answers the run's report.
         private static func service(
             nodeOf workload: String,
-            _ lab: Lab,
-            _ scratch: Scratch,
-            _ observer: Observer
+            _ lab: LabCluster,
+            _ scratch: TestTempFolder,
+            _ observer: IndependentClusterObserver
         ) async throws -> String {
             let pods = await observer.observation.lastPods.values
             let node = try #require(pods.first { $0.workload == workload }?.node)
-            let evenkeel = try Evenkeel()
+            let evenkeel = try EvenkeelExecutable()
             let settings = try lab.writeSettings(in: scratch)
             let file = try FileHandle(forUpdating: URL(fileURLWithPath: settings))
             try file.seekToEnd()
@@ -91,7 +91,7 @@ extension Conformance {
             return run.output
         }
 
-        private static func probes(_ lab: Lab, _ scratch: Scratch) throws -> String {
+        private static func probes(_ lab: LabCluster, _ scratch: TestTempFolder) throws -> String {
             let script = try scratch.write(
                 "ready.sh",
                 """

@@ -3,7 +3,7 @@ import TestSupport
 
 /// Workloads of a namespace of their own, each with a rule for where its pods may run.
 struct RandomWorkloads {
-    private enum Rule: CaseIterable {
+    private enum PlacementConstraint: CaseIterable {
         /// No two pods share a node, as the members of a quorum have it.
         case apart
         /// The zones have the same number of pods.
@@ -23,7 +23,7 @@ struct RandomWorkloads {
 
     private struct Workload {
         var name: String
-        var rule: Rule
+        var rule: PlacementConstraint
         var replicas: Int
     }
 
@@ -36,7 +36,7 @@ struct RandomWorkloads {
     init(seed: UInt64) {
         namespace = "random-waves-\(seed)"
         var random = SplitMix(seed: seed)
-        workloads = Rule.allCases.enumerated().map { number, rule in
+        workloads = PlacementConstraint.allCases.enumerated().map { number, rule in
             Workload(name: "app\(number)", rule: rule, replicas: 2 + random.below(2))
         }
         zone = ["b", "c"][random.below(2)]
@@ -52,7 +52,7 @@ struct RandomWorkloads {
         return Set((0..<(1 + random.below(3))).map { _ in left.remove(at: random.below(left.count)) })
     }
 
-    mutating func create(on lab: Lab) async throws {
+    mutating func create(on lab: LabCluster) async throws {
         try await lab.create("/api/v1/namespaces", JSONObject(["metadata": ["name": namespace]]).text)
         for workload in workloads {
             for number in 0..<(workload.rule.hasVolume ? workload.replicas : 0) {
@@ -79,7 +79,7 @@ struct RandomWorkloads {
         }
     }
 
-    func remove(from lab: Lab) async throws {
+    func remove(from lab: LabCluster) async throws {
         try await lab.remove("/api/v1/namespaces/\(namespace)")
         for volume in volumes { try await lab.remove("/api/v1/persistentvolumes/\(namespace)-\(volume)") }
     }

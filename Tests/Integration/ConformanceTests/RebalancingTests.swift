@@ -7,12 +7,12 @@ extension Conformance {
         private static let namespace = "random-uneven"
 
         @Test func `after the last node, pods move from full nodes to emptier ones, and nobody notices`() async throws {
-            let lab = try Lab.required()
+            let lab = try LabCluster.required()
             try await crowd(["node-5", "node-6"], on: lab)
-            try await Scratch.with { scratch in
-                let campaign = try await KillCampaign(lab, ["node-7"], scratch, options: ["--rebalance"])
+            try await TestTempFolder.with { scratch in
+                let campaign = try await KillableRun(lab, ["node-7"], scratch, options: ["--rebalance"])
                 let before = try await mostPods(on: lab)
-                let seen = try await Observer.watching(lab) { observer in
+                let seen = try await IndependentClusterObserver.watching(lab) { observer in
                     let life = try await campaign.begin(state: "state") { _ in false }
                     try #require(life.status == 0, "\(life.errors)")
                     try await observer.waitUntilWhole()
@@ -27,13 +27,13 @@ extension Conformance {
         }
 
         /// How many of the uneven pods are on the node with the most of them.
-        private func mostPods(on lab: Lab) async throws -> Int {
+        private func mostPods(on lab: LabCluster) async throws -> Int {
             let pods = try await lab.request("GET", "/api/v1/namespaces/\(Self.namespace)/pods").objects("items")
             return Dictionary(grouping: pods) { $0.object("spec").string("nodeName") }.values.map(\.count).max() ?? 0
         }
 
         /// A Deployment whose pods are all on these nodes, and fill the most of them.
-        private func crowd(_ full: [String], on lab: Lab) async throws {
+        private func crowd(_ full: [String], on lab: LabCluster) async throws {
             let others = lab.nodes.filter { !full.contains($0) }
             for node in others { try await lab.cordon(node, true) }
             try await lab.create("/api/v1/namespaces", #"{"metadata":{"name":"\#(Self.namespace)"}}"#)

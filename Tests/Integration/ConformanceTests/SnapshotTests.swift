@@ -5,11 +5,13 @@ extension Conformance {
     /// `evenkeel snapshot` of a cluster with a real API server.
     @Suite(.wholeLab) struct SnapshotTests {
         @Test func `an anonymous snapshot gives the waves of the live cluster`() async throws {
-            let lab = try Lab.required()
-            try await Scratch.with { scratch in
+            let lab = try LabCluster.required()
+            try await TestTempFolder.with { scratch in
                 let (file, key) = (scratch.path("site.json.gz"), scratch.path("names.tsv"))
                 let live = ["--kubeconfig", lab.kubeconfig("admin")]
-                let taken = try await Evenkeel().run(["snapshot", "--anonymous", "--names", key, "-o", file] + live)
+                let taken = try await EvenkeelExecutable().run(
+                    ["snapshot", "--anonymous", "--names", key, "-o", file] + live
+                )
                 try #require(taken.status == 0, "\(taken.errors)")
                 let names = try scratch.text("names.tsv").split(separator: "\n").map { $0.split(separator: "\t") }
                 let aliases = Dictionary(uniqueKeysWithValues: names.map { (String($0[0]), String($0[1])) })
@@ -20,7 +22,7 @@ extension Conformance {
         }
 
         private func waves(_ source: [String]) async throws -> [[String]] {
-            let result = try await Evenkeel().run(["plan", "maintenance", "--output", "json"] + source)
+            let result = try await EvenkeelExecutable().run(["plan", "maintenance", "--output", "json"] + source)
             let json = try #require(JSONObject(text: result.output), "\(result.errors)")
             return json.objects("waves").map { $0.list("nodes") }
         }

@@ -9,14 +9,14 @@ extension Conformance {
         private static let pods = "/api/v1/namespaces/\(namespace)/pods"
 
         @Test func `the only pod leaves when another one is ready, and no connection fails`() async throws {
-            let lab = try Lab.required()
+            let lab = try LabCluster.required()
             try await create(on: lab)
-            try await Scratch.with { scratch in
+            try await TestTempFolder.with { scratch in
                 let node = try await home(on: lab)
                 let probe = EndpointProbe(lab, "\(Self.namespace)/endpoints/solo")
                 async let _ = probe.run()
                 let options = ["--kubeconfig", lab.kubeconfig("admin"), "--state-dir", scratch.path("state")]
-                let result = try await Evenkeel().run(["drain", node, "--timeout", "2m"] + options)
+                let result = try await EvenkeelExecutable().run(["drain", node, "--timeout", "2m"] + options)
                 #expect(result.status == 0, "\(result.errors)")
                 try await expectMovedOnce(from: node, on: lab)
                 await expectNoFailure(of: probe)
@@ -27,11 +27,11 @@ extension Conformance {
         func `a run that is killed amid the move is taken up, and nothing is restarted twice`(
             milliseconds: Int
         ) async throws {
-            let lab = try Lab.required()
+            let lab = try LabCluster.required()
             try await create(on: lab)
-            try await Scratch.with { scratch in
+            try await TestTempFolder.with { scratch in
                 let node = try await home(on: lab)
-                let campaign = try await KillCampaign(lab, [node], scratch)
+                let campaign = try await KillableRun(lab, [node], scratch)
                 let probe = EndpointProbe(lab, "\(Self.namespace)/endpoints/solo")
                 async let _ = probe.run()
                 try await killAmidMove(campaign, on: lab, after: .milliseconds(milliseconds))
@@ -44,25 +44,25 @@ extension Conformance {
         }
 
         /// - Parameter pause: from the restart of the rollout on.
-        private func killAmidMove(_ campaign: KillCampaign, on lab: Lab, after pause: Duration) async throws {
+        private func killAmidMove(_ campaign: KillableRun, on lab: LabCluster, after pause: Duration) async throws {
             // Cancelled, and so killed, where this function ends.
             async let _ = campaign.begin(state: "state") { _ in false }
             try await lab.until("the rollout is restarted") { try await mark(on: $0) == nil ? ["solo"] : [] }
             try await ContinuousClock().sleep(for: pause)
         }
 
-        private func mark(on lab: Lab) async throws -> String? {
+        private func mark(on lab: LabCluster) async throws -> String? {
             let template = try await lab.request("GET", Self.place).object("spec").object("template")
             return template.object("metadata").object("annotations").string("evenkeel.io/moved-pod")
         }
 
         /// The node of the only pod.
-        private func home(on lab: Lab) async throws -> String {
+        private func home(on lab: LabCluster) async throws -> String {
             let pod = try await lab.request("GET", Self.pods).objects("items").first
             return try #require(pod?.object("spec").string("nodeName"))
         }
 
-        private func expectMovedOnce(from node: String, on lab: Lab) async throws {
+        private func expectMovedOnce(from node: String, on lab: LabCluster) async throws {
             let places = try await lab.request("GET", Self.pods).objects("items").compactMap {
                 $0.object("spec").string("nodeName")
             }
@@ -77,7 +77,7 @@ extension Conformance {
             #expect(answers.count > 10 && answers.allSatisfy { $0 }, "\(answers)")
         }
 
-        private func create(on lab: Lab) async throws {
+        private func create(on lab: LabCluster) async throws {
             try await lab.create("/api/v1/namespaces", #"{"metadata":{"name":"\#(Self.namespace)"}}"#)
             let labels = #"{"app":"solo"}"#
             let deployment = """
@@ -106,17 +106,17 @@ extension Conformance {
 /// containers take no connection.
 private actor EndpointProbe {
     private(set) var answers: [Bool] = []
-    private let lab: Lab
+    private let lab: LabCluster
     private let path: String
 
     /// - Parameter endpoints: as `NAMESPACE/endpoints/SERVICE`.
-    init(_ lab: Lab, _ endpoints: String) { (self.lab, path) = (lab, "/api/v1/namespaces/\(endpoints)") }
+    init(_ lab: LabCluster, _ endpoints: String) { (self.lab, path) = (lab, "/api/v1/namespaces/\(endpoints)") }
 
     /// Until it is cancelled.
     func run() async {
         while !Task.isCancelled {
             let start = ContinuousClock.now
-            let answer = try? await Command("curl", lab.curl("GET", path) + ["--fail"]).run()
+            let answer = try? await ChildProcessCommand("curl", lab.curl("GET", path) + ["--fail"]).run()
             if let endpoints = answer.flatMap({ JSONObject(text: $0.output) }) {
                 answers.append(endpoints.objects("subsets").contains { !$0.objects("addresses").isEmpty })
             }

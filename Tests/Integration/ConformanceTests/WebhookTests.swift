@@ -12,19 +12,19 @@ extension Conformance {
         @Test func `a webhook's no is waited out, whatever its code, until the operator has moved the pod`()
             async throws
         {
-            let lab = try Lab.required()
+            let lab = try LabCluster.required()
             try await fill(lab)
-            let judge: @Sendable (String) -> AdmissionWebhook.Refusal? = { pod in
+            let judge: @Sendable (String) -> AdmissionWebhook.EvictionDenial? = { pod in
                 Self.codes.first { pod.hasPrefix("code\($0)-") }
-                    .map { AdmissionWebhook.Refusal(code: $0, message: "the operator moves what answers \($0)") }
+                    .map { AdmissionWebhook.EvictionDenial(code: $0, message: "the operator moves what answers \($0)") }
             }
             try await AdmissionWebhook.with(on: lab, judge: judge) { webhook in
-                try await Scratch.with { scratch in
+                try await TestTempFolder.with { scratch in
                     let options = [
                         "--kubeconfig", lab.kubeconfig("admin"), "--timeout", "1m", "--state-dir",
                         scratch.path("state"),
                     ]
-                    async let drain = Evenkeel().run(["drain", Self.node] + options)
+                    async let drain = EvenkeelExecutable().run(["drain", Self.node] + options)
                     try await lab.until("each pod's eviction was refused") { _ in
                         Self.codes.filter { code in !webhook.refused.contains { $0.hasPrefix("code\(code)-") } }
                             .map { "\($0)" }
@@ -41,7 +41,7 @@ extension Conformance {
         }
 
         /// Puts a pod for each code on the node.
-        private func fill(_ lab: Lab) async throws {
+        private func fill(_ lab: LabCluster) async throws {
             for node in lab.nodes where node != Self.node { try await lab.setUnschedulable(true, node) }
             try await lab.create("/api/v1/namespaces", #"{"metadata":{"name":"\#(Self.namespace)"}}"#)
             for code in Self.codes {

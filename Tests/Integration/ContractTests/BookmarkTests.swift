@@ -11,7 +11,7 @@ extension Contract {
             try await inNamespace { server, namespace in
                 let path = server.path(namespace, "configmaps")
                 let start = try await server.send("GET", path).json.revision
-                var bookmarks: [JSONValue] = []
+                var bookmarks: [FakeAPIJSONValue] = []
                 // No one promises a bookmark, and a busy server may leave one out.
                 for _ in 0..<5 where bookmarks.isEmpty {
                     async let writes: Void = writeElsewhere(server, namespace)
@@ -33,7 +33,7 @@ extension Contract {
         }
 
         /// What makes the cluster go on without an event for the watch: a server has nothing to say of a kind that rests.
-        private func writeElsewhere(_ server: ContractServer, _ namespace: String) async throws {
+        private func writeElsewhere(_ server: APIServerUnderTest, _ namespace: String) async throws {
             let path = "/api/v1/namespaces/default/configmaps"
             for _ in 0..<8 {
                 try await server.create(path, ["metadata": ["name": .string(namespace)]])

@@ -9,19 +9,19 @@ extension Contract {
         @discardableResult
         private func bare(
             _ names: String...,
-            on server: ContractServer,
+            on server: APIServerUnderTest,
             _ namespace: String,
-            finalizers: [JSONValue] = []
-        ) async throws -> [JSONValue] {
+            finalizers: [FakeAPIJSONValue] = []
+        ) async throws -> [FakeAPIJSONValue] {
             for name in names {
-                var pod = Made.pod(name)
+                var pod = ManifestBuilder.pod(name)
                 if !finalizers.isEmpty { pod["metadata", "finalizers"] = .array(finalizers) }
                 try await server.create(server.path(namespace, "pods"), pod)
             }
             return try await server.ready(names.count, in: namespace)
         }
 
-        private func expectSpent(_ answer: ContractServer.Answer) {
+        private func expectSpent(_ answer: APIServerUnderTest.APIResponse) {
             #expect(answer.status == 429, "\(answer.text)")
             #expect(answer.reason == "TooManyRequests")
             #expect(answer.json.causes == ["DisruptionBudget"])
@@ -38,13 +38,13 @@ extension Contract {
             }
         }
 
-        static let spent: [JSONValue] = [
+        static let spent: [FakeAPIJSONValue] = [
             ["minAvailable": 2], ["minAvailable": "100%"], ["maxUnavailable": 0], ["maxUnavailable": "0%"],
         ]
 
         @Test(arguments: spent)
         func `a budget that allows nothing refuses, also a dry run, and its cause says so`(
-            rule: JSONValue
+            rule: FakeAPIJSONValue
         ) async throws {
             try await inNamespace { server, namespace in
                 let pods = try await server.run("deployments", 2, in: namespace)
@@ -78,9 +78,11 @@ extension Contract {
             }
         }
 
-        @Test(arguments: [["uid": "00000000-0000-0000-0000-000000000000"], ["resourceVersion": "1"]] as [JSONValue])
+        @Test(
+            arguments: [["uid": "00000000-0000-0000-0000-000000000000"], ["resourceVersion": "1"]] as [FakeAPIJSONValue]
+        )
         func `an eviction for another pod of the name is a conflict, one for the pod itself is granted`(
-            other: JSONValue
+            other: FakeAPIJSONValue
         ) async throws {
             try await inNamespace { server, namespace in
                 let pod = try await bare("a", on: server, namespace)[0]
@@ -99,7 +101,7 @@ extension Contract {
                 let pods = try await bare("a", "b", "c", on: server, namespace)
                 try await server.protect(namespace, ["minAvailable": 2], allows: 1)
                 for pod in pods {
-                    let options: JSONValue? = inBody ? ["dryRun": ["All"]] : nil
+                    let options: FakeAPIJSONValue? = inBody ? ["dryRun": ["All"]] : nil
                     let query = inBody ? "" : "?dryRun=All"
                     let answer = try await server.evict(namespace, pod.name, options, query: query)
                     #expect(answer.status == 201, "\(answer.text)")
@@ -108,8 +110,8 @@ extension Contract {
             }
         }
 
-        @Test(arguments: [["name": "b"], ["name": "a", "namespace": "kube-system"]] as [JSONValue])
-        func `a body for another pod is a bad request`(metadata: JSONValue) async throws {
+        @Test(arguments: [["name": "b"], ["name": "a", "namespace": "kube-system"]] as [FakeAPIJSONValue])
+        func `a body for another pod is a bad request`(metadata: FakeAPIJSONValue) async throws {
             try await inNamespace { server, namespace in
                 try await bare("a", on: server, namespace)
                 let answer = try await server.send(
@@ -149,10 +151,10 @@ extension Contract {
 
         @Test func `a pending pod is let go past a budget that allows nothing, at once`() async throws {
             try await inNamespace { server, namespace in
-                let pod = Made.pod("a", spec: Made.spec(["nodeSelector": ["nosuch": "node"]]))
+                let pod = ManifestBuilder.pod("a", spec: ManifestBuilder.spec(["nodeSelector": ["nosuch": "node"]]))
                 try await server.create(server.path(namespace, "pods"), pod)
                 let path = server.path(namespace, "poddisruptionbudgets")
-                try await server.create(path, Made.budget(["minAvailable": 1]))
+                try await server.create(path, ManifestBuilder.budget(["minAvailable": 1]))
                 try await server.until("the count", path) { $0.first?.counted("expectedPods") == 1 }
                 #expect(try await server.evict(namespace, "a").status == 201)
                 #expect(try await server.send("GET", server.path(namespace, "pods") + "/a").status == 404)

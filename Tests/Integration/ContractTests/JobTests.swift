@@ -11,20 +11,20 @@ extension Contract {
         ) async throws {
             try await inNamespace { server, namespace in
                 let pods = try await server.run("jobs", 2, in: namespace)
-                try await server.protect(namespace, ["minAvailable": JSONValue(minimum)], allows: 2 - minimum)
+                try await server.protect(namespace, ["minAvailable": FakeAPIJSONValue(minimum)], allows: 2 - minimum)
                 let answer = try await server.evict(namespace, pods[0].name)
                 #expect(answer.status == status, "\(answer.text)")
             }
         }
 
-        @Test(arguments: [["maxUnavailable": 1], ["minAvailable": "50%"]] as [JSONValue])
+        @Test(arguments: [["maxUnavailable": 1], ["minAvailable": "50%"]] as [FakeAPIJSONValue])
         func `a budget that must compare allows nothing for a Job's pods, which have no scale`(
-            rule: JSONValue
+            rule: FakeAPIJSONValue
         ) async throws {
             try await inNamespace { server, namespace in
                 let pods = try await server.run("jobs", 2, in: namespace)
                 // The controller never comes to count it.
-                try await server.create(server.path(namespace, "poddisruptionbudgets"), Made.budget(rule))
+                try await server.create(server.path(namespace, "poddisruptionbudgets"), ManifestBuilder.budget(rule))
                 let answer = try await server.evict(namespace, pods[0].name)
                 #expect(answer.status == 429, "\(answer.text)")
                 #expect(try await server.ready(2, in: namespace).count == 2)

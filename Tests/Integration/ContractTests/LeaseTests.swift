@@ -5,7 +5,7 @@ extension Contract {
     /// The lock.
     struct LeaseTests {
         /// `body` gets the lease's path and the lease as it was made.
-        private func onLease(_ body: (ContractServer, String, JSONValue) async throws -> Void) async throws {
+        private func onLease(_ body: (APIServerUnderTest, String, FakeAPIJSONValue) async throws -> Void) async throws {
             try await inNamespace { server, namespace in
                 let path = server.path(namespace, "leases")
                 let made = try await server.create(path, Self.lease)
@@ -13,7 +13,7 @@ extension Contract {
             }
         }
 
-        private static let lease: JSONValue = [
+        private static let lease: FakeAPIJSONValue = [
             "apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": ["name": "lock"],
             "spec": [
                 "holderIdentity": "run-1", "leaseDurationSeconds": 30, "renewTime": "2026-11-25T10:00:00.000000Z",
@@ -77,7 +77,7 @@ extension Contract {
         func `a duration of nothing is invalid`(seconds: Int) async throws {
             try await onLease { server, path, made in
                 var next = made
-                next["spec", "leaseDurationSeconds"] = JSONValue(seconds)
+                next["spec", "leaseDurationSeconds"] = FakeAPIJSONValue(seconds)
                 let answer = try await server.send("PUT", path, next)
                 #expect(answer.status == 422, "\(answer.text)")
                 #expect(answer.json.fields == ["spec.leaseDurationSeconds"])
@@ -87,7 +87,7 @@ extension Contract {
         @Test func `it is left to nobody by an empty name`() async throws {
             try await onLease { server, path, made in
                 var next = made
-                next["spec"] = JSONValue(["holderIdentity": ""]).with(["leaseDurationSeconds": 1])
+                next["spec"] = FakeAPIJSONValue(["holderIdentity": ""]).with(["leaseDurationSeconds": 1])
                 let answer = try await server.send("PUT", path, next)
                 #expect(answer.status == 200, "\(answer.text)")
                 #expect(answer.json["spec", "holderIdentity"]?.string ?? "" == "")

@@ -3,55 +3,61 @@ import Testing
 
 /// What the scheduler is asked, and where the pod may go.
 extension Contract.SchedulingTests {
-    struct Case: Sendable, CustomTestStringConvertible {
+    struct SchedulingCase: Sendable, CustomTestStringConvertible {
         var name: String
         /// Labels of three nodes, a, b and c.
-        var labels: [JSONValue] = []
-        var taints: [[JSONValue]] = []
-        var resources: [JSONValue] = []
+        var labels: [FakeAPIJSONValue] = []
+        var taints: [[FakeAPIJSONValue]] = []
+        var resources: [FakeAPIJSONValue] = []
         var cordoned: Set<Int> = []
         /// Pods that run already: on which node, with which labels and spec.
-        var present: [(node: Int, labels: JSONValue, spec: JSONValue)] = []
-        var spec: JSONValue = [:]
-        var requests: JSONValue = [:]
-        var ports: [JSONValue] = []
-        var own: JSONValue = [:]
+        var present: [(node: Int, labels: FakeAPIJSONValue, spec: FakeAPIJSONValue)] = []
+        var spec: FakeAPIJSONValue = [:]
+        var requests: FakeAPIJSONValue = [:]
+        var ports: [FakeAPIJSONValue] = []
+        var own: FakeAPIJSONValue = [:]
         /// The nodes that will do; empty for none.
         var places: Set<Int>
 
         var testDescription: String { name }
     }
 
-    static let zones: [JSONValue] = [["zone": "a"], ["zone": "a"], ["zone": "b"]]
-    private static let twoZones: [JSONValue] = [["zone": "a"], ["zone": "b"], [:]]
-    private static let someZone: [JSONValue] = [["zone": "a"], [:], [:]]
-    private static let sizes: [JSONValue] = [["size": "1"], ["size": "5"], ["size": "9"]]
-    private static let devices: [JSONValue] = [["gpu": ""], [:], [:]]
+    static let zones: [FakeAPIJSONValue] = [["zone": "a"], ["zone": "a"], ["zone": "b"]]
+    private static let twoZones: [FakeAPIJSONValue] = [["zone": "a"], ["zone": "b"], [:]]
+    private static let someZone: [FakeAPIJSONValue] = [["zone": "a"], [:], [:]]
+    private static let sizes: [FakeAPIJSONValue] = [["size": "1"], ["size": "5"], ["size": "9"]]
+    private static let devices: [FakeAPIJSONValue] = [["gpu": ""], [:], [:]]
 
-    private static func must(_ kind: String, _ rule: JSONValue) -> JSONValue {
+    private static func must(_ kind: String, _ rule: FakeAPIJSONValue) -> FakeAPIJSONValue {
         ["affinity": [kind: ["requiredDuringSchedulingIgnoredDuringExecution": rule]]]
     }
 
     /// A node for which one of the expressions holds.
-    private static func on(_ expressions: (key: String, operation: String, values: [JSONValue])...) -> JSONValue {
-        let terms = expressions.map { rule -> JSONValue in
-            var expression: JSONValue = ["key": .string(rule.key), "operator": .string(rule.operation)]
+    private static func on(
+        _ expressions: (key: String, operation: String, values: [FakeAPIJSONValue])...
+    ) -> FakeAPIJSONValue {
+        let terms = expressions.map { rule -> FakeAPIJSONValue in
+            var expression: FakeAPIJSONValue = ["key": .string(rule.key), "operator": .string(rule.operation)]
             if !rule.values.isEmpty { expression["values"] = .array(rule.values) }
             return ["matchExpressions": [expression]]
         }
         return must("nodeAffinity", ["nodeSelectorTerms": .array(terms)])
     }
 
-    private static func near(_ app: String, by key: String) -> JSONValue { must("podAffinity", [term(app, key)]) }
+    private static func near(_ app: String, by key: String) -> FakeAPIJSONValue {
+        must("podAffinity", [term(app, key)])
+    }
 
-    private static func apart(_ app: String, by key: String) -> JSONValue { must("podAntiAffinity", [term(app, key)]) }
+    private static func apart(_ app: String, by key: String) -> FakeAPIJSONValue {
+        must("podAntiAffinity", [term(app, key)])
+    }
 
-    private static func term(_ app: String, _ key: String) -> JSONValue {
+    private static func term(_ app: String, _ key: String) -> FakeAPIJSONValue {
         ["labelSelector": ["matchLabels": ["app": .string(app)]], "topologyKey": .string(key)]
     }
 
-    private static func spread(_ maxSkew: Int, by key: String) -> JSONValue {
-        let rule: JSONValue = ["maxSkew": JSONValue(maxSkew), "whenUnsatisfiable": "DoNotSchedule"]
+    private static func spread(_ maxSkew: Int, by key: String) -> FakeAPIJSONValue {
+        let rule: FakeAPIJSONValue = ["maxSkew": FakeAPIJSONValue(maxSkew), "whenUnsatisfiable": "DoNotSchedule"]
         return ["topologySpreadConstraints": [rule.with(term("new", key))]]
     }
 
@@ -59,18 +65,18 @@ extension Contract.SchedulingTests {
         _ key: String = "k",
         _ value: String = "v",
         _ effect: String = "NoSchedule"
-    ) -> [JSONValue] {
+    ) -> [FakeAPIJSONValue] {
         [["key": .string(key), "value": .string(value), "effect": .string(effect)]]
     }
 
-    private static func tolerate(_ toleration: JSONValue) -> JSONValue { ["tolerations": [toleration]] }
+    private static func tolerate(_ toleration: FakeAPIJSONValue) -> FakeAPIJSONValue { ["tolerations": [toleration]] }
 
-    private static func container(_ more: JSONValue) -> JSONValue {
-        ["containers": [JSONValue(["name": "c", "image": "i"]).with(more)]]
+    private static func container(_ more: FakeAPIJSONValue) -> FakeAPIJSONValue {
+        ["containers": [FakeAPIJSONValue(["name": "c", "image": "i"]).with(more)]]
     }
 
-    private static func port(_ more: JSONValue = [:]) -> JSONValue {
-        let port: JSONValue = ["containerPort": 8080, "hostPort": 8080]
+    private static func port(_ more: FakeAPIJSONValue = [:]) -> FakeAPIJSONValue {
+        let port: FakeAPIJSONValue = ["containerPort": 8080, "hostPort": 8080]
         return port.with(more)
     }
 
@@ -80,17 +86,32 @@ extension Contract.SchedulingTests {
     private static let takenInside = container(["ports": [port(["hostIP": "127.0.0.1"])]])
 
     static let selection = [
-        Case(name: "anywhere", places: [0, 1, 2]),
-        Case(name: "a node selector", labels: sizes, spec: ["nodeSelector": ["size": "5"]], places: [1]),
-        Case(name: "a selector that no node meets", labels: sizes, spec: ["nodeSelector": ["size": "7"]], places: []),
-        Case(name: "In", labels: sizes, spec: on(("size", "In", ["1", "9"])), places: [0, 2]),
-        Case(name: "NotIn", labels: sizes, spec: on(("size", "NotIn", ["1"])), places: [1, 2]),
-        Case(name: "NotIn of a missing label", labels: sizes, spec: on(("x", "NotIn", ["1"])), places: [0, 1, 2]),
-        Case(name: "Exists", labels: devices, spec: on(("gpu", "Exists", [])), places: [0]),
-        Case(name: "DoesNotExist", labels: devices, spec: on(("gpu", "DoesNotExist", [])), places: [1, 2]),
-        Case(name: "Gt", labels: sizes, spec: on(("size", "Gt", ["4"])), places: [1, 2]),
-        Case(name: "Lt", labels: sizes, spec: on(("size", "Lt", ["4"])), places: [0]),
-        Case(name: "either", labels: sizes, spec: on(("size", "In", ["1"]), ("size", "In", ["9"])), places: [0, 2]),
+        SchedulingCase(name: "anywhere", places: [0, 1, 2]),
+        SchedulingCase(name: "a node selector", labels: sizes, spec: ["nodeSelector": ["size": "5"]], places: [1]),
+        SchedulingCase(
+            name: "a selector that no node meets",
+            labels: sizes,
+            spec: ["nodeSelector": ["size": "7"]],
+            places: []
+        ),
+        SchedulingCase(name: "In", labels: sizes, spec: on(("size", "In", ["1", "9"])), places: [0, 2]),
+        SchedulingCase(name: "NotIn", labels: sizes, spec: on(("size", "NotIn", ["1"])), places: [1, 2]),
+        SchedulingCase(
+            name: "NotIn of a missing label",
+            labels: sizes,
+            spec: on(("x", "NotIn", ["1"])),
+            places: [0, 1, 2]
+        ),
+        SchedulingCase(name: "Exists", labels: devices, spec: on(("gpu", "Exists", [])), places: [0]),
+        SchedulingCase(name: "DoesNotExist", labels: devices, spec: on(("gpu", "DoesNotExist", [])), places: [1, 2]),
+        SchedulingCase(name: "Gt", labels: sizes, spec: on(("size", "Gt", ["4"])), places: [1, 2]),
+        SchedulingCase(name: "Lt", labels: sizes, spec: on(("size", "Lt", ["4"])), places: [0]),
+        SchedulingCase(
+            name: "either",
+            labels: sizes,
+            spec: on(("size", "In", ["1"]), ("size", "In", ["9"])),
+            places: [0, 2]
+        ),
     ]
 
     private static let everywhere = [taint(), taint(), taint()]
@@ -100,28 +121,57 @@ extension Contract.SchedulingTests {
     private static let cordons = tolerate(["key": "node.kubernetes.io/unschedulable", "operator": "Exists"])
 
     static let taints = [
-        Case(name: "NoSchedule", taints: [taint(), taint(), []], places: [2]),
-        Case(name: "NoSchedule everywhere", taints: everywhere, places: []),
-        Case(name: "tolerated by its value", taints: [taint(), taint("k", "w"), taint()], spec: valued, places: [1]),
-        Case(name: "tolerated by its key", taints: [taint(), taint("x"), taint("x")], spec: keyed, places: [0]),
-        Case(name: "all tolerated", taints: everywhere, spec: tolerate(["operator": "Exists"]), places: [0, 1, 2]),
-        Case(name: "a toleration of another effect", taints: everywhere, spec: running, places: []),
-        Case(name: "NoExecute", taints: [taint("k", "", "NoExecute"), taint("k", "", "NoExecute"), []], places: [2]),
-        Case(
+        SchedulingCase(name: "NoSchedule", taints: [taint(), taint(), []], places: [2]),
+        SchedulingCase(name: "NoSchedule everywhere", taints: everywhere, places: []),
+        SchedulingCase(
+            name: "tolerated by its value",
+            taints: [taint(), taint("k", "w"), taint()],
+            spec: valued,
+            places: [1]
+        ),
+        SchedulingCase(
+            name: "tolerated by its key",
+            taints: [taint(), taint("x"), taint("x")],
+            spec: keyed,
+            places: [0]
+        ),
+        SchedulingCase(
+            name: "all tolerated",
+            taints: everywhere,
+            spec: tolerate(["operator": "Exists"]),
+            places: [0, 1, 2]
+        ),
+        SchedulingCase(name: "a toleration of another effect", taints: everywhere, spec: running, places: []),
+        SchedulingCase(
+            name: "NoExecute",
+            taints: [taint("k", "", "NoExecute"), taint("k", "", "NoExecute"), []],
+            places: [2]
+        ),
+        SchedulingCase(
             name: "PreferNoSchedule forbids nothing",
             taints: Array(repeating: taint("k", "", "PreferNoSchedule"), count: 3),
             places: [0, 1, 2]
         ),
-        Case(name: "a cordon", cordoned: [0, 2], places: [1]),
-        Case(name: "a cordon of all", cordoned: [0, 1, 2], places: []),
-        Case(name: "a pod that tolerates cordons", cordoned: [0, 1, 2], spec: cordons, places: [0, 1, 2]),
+        SchedulingCase(name: "a cordon", cordoned: [0, 2], places: [1]),
+        SchedulingCase(name: "a cordon of all", cordoned: [0, 1, 2], places: []),
+        SchedulingCase(name: "a pod that tolerates cordons", cordoned: [0, 1, 2], spec: cordons, places: [0, 1, 2]),
     ]
 
     /// A pod that wants so much of a resource, of which the nodes have more or less.
-    private static func need(_ name: String, _ wanted: JSONValue, of nodes: [JSONValue?], _ places: Set<Int>) -> Case {
-        let resources = nodes.map { JSONValue.object(JSONObject($0.map { [(name, $0)] } ?? [])) }
-        let requests = JSONValue.object(JSONObject([(name, wanted)]))
-        return Case(name: "\(wanted.text) of \(name)", resources: resources, requests: requests, places: places)
+    private static func need(
+        _ name: String,
+        _ wanted: FakeAPIJSONValue,
+        of nodes: [FakeAPIJSONValue?],
+        _ places: Set<Int>
+    ) -> SchedulingCase {
+        let resources = nodes.map { FakeAPIJSONValue.object(JSONObject($0.map { [(name, $0)] } ?? [])) }
+        let requests = FakeAPIJSONValue.object(JSONObject([(name, wanted)]))
+        return SchedulingCase(
+            name: "\(wanted.text) of \(name)",
+            resources: resources,
+            requests: requests,
+            places: places
+        )
     }
 
     static let room = [
@@ -129,21 +179,26 @@ extension Contract.SchedulingTests {
         need("memory", "1025Mi", of: ["1Gi", "1073741824", "1025Mi"], [2]),
         need("ephemeral-storage", "2Gi", of: ["1Gi", "5Gi", "1Gi"], [1]),
         need("example.com/gpu", "1", of: ["1", nil, nil], [0]),
-        Case(name: "what others have taken", present: [(0, [:], busy)], requests: ["cpu": "2"], places: [1, 2]),
-        Case(
+        SchedulingCase(
+            name: "what others have taken",
+            present: [(0, [:], busy)],
+            requests: ["cpu": "2"],
+            places: [1, 2]
+        ),
+        SchedulingCase(
             name: "the number of pods",
             resources: [["pods": "1"], ["pods": "1"], ["pods": "2"]],
             present: [(0, [:], [:]), (1, [:], [:]), (2, [:], [:])],
             places: [2]
         ),
-        Case(name: "a host port", present: [(0, [:], taken), (1, [:], taken)], ports: [port()], places: [2]),
-        Case(
+        SchedulingCase(name: "a host port", present: [(0, [:], taken), (1, [:], taken)], ports: [port()], places: [2]),
+        SchedulingCase(
             name: "a host port of another protocol",
             present: [(0, [:], taken), (1, [:], taken), (2, [:], taken)],
             ports: [port(["protocol": "UDP"])],
             places: [0, 1, 2]
         ),
-        Case(
+        SchedulingCase(
             name: "a host port on another address",
             present: [(0, [:], takenInside), (1, [:], taken), (2, [:], taken)],
             ports: [port(["hostIP": "127.0.0.2"])],
@@ -156,12 +211,19 @@ extension Contract.SchedulingTests {
         _ name: String,
         _ app: String,
         _ nodes: [Int],
-        in labels: [JSONValue] = [],
-        _ spec: JSONValue,
+        in labels: [FakeAPIJSONValue] = [],
+        _ spec: FakeAPIJSONValue,
         _ places: Set<Int>
-    ) -> Case {
-        let present = nodes.map { (node: $0, labels: JSONValue(["app": app]), spec: [:] as JSONValue) }
-        return Case(name: name, labels: labels, present: present, spec: spec, own: ["app": "new"], places: places)
+    ) -> SchedulingCase {
+        let present = nodes.map { (node: $0, labels: FakeAPIJSONValue(["app": app]), spec: [:] as FakeAPIJSONValue) }
+        return SchedulingCase(
+            name: name,
+            labels: labels,
+            present: present,
+            spec: spec,
+            own: ["app": "new"],
+            places: places
+        )
     }
 
     static let company = [
@@ -169,7 +231,7 @@ extension Contract.SchedulingTests {
         beside("apart by zone", "web", [0], in: zones, apart("web", by: "zone"), [2]),
         beside("apart from what is everywhere", "web", [0, 1, 2], apart("web", by: host), []),
         beside("apart where a node has no such key", "web", [0, 1], in: someZone, apart("web", by: "zone"), [1, 2]),
-        Case(
+        SchedulingCase(
             name: "those that are there wish to be apart from the new one",
             present: [(0, ["app": "web"], apart("new", by: host))],
             own: ["app": "new"],

@@ -7,7 +7,7 @@ extension Contract {
         struct VolumeCase: Sendable, CustomTestStringConvertible {
             var testDescription: String
             /// Zones that the volume can be reached from; nil for a claim without a volume.
-            var zones: [JSONValue]?
+            var zones: [FakeAPIJSONValue]?
             var hasClaim = true
             var places: Set<Int>
         }
@@ -21,7 +21,7 @@ extension Contract {
         ]
 
         @Test(arguments: volumes) func `a pod follows its volume`(volume: VolumeCase) async throws {
-            var what = Case(name: volume.testDescription, labels: Self.zones, places: volume.places)
+            var what = SchedulingCase(name: volume.testDescription, labels: Self.zones, places: volume.places)
             what.spec = ["volumes": [["name": "data", "persistentVolumeClaim": ["claimName": "data"]]]]
             try await hold(what) { server, namespace in
                 if volume.hasClaim { try await claim(volume, namespace, server) }
@@ -30,21 +30,21 @@ extension Contract {
             }
         }
 
-        private func claim(_ volume: VolumeCase, _ namespace: String, _ server: ContractServer) async throws {
-            let size: JSONValue = ["storage": "1Gi"]
-            var claim: JSONValue = ["accessModes": ["ReadWriteOnce"], "resources": ["requests": size]]
+        private func claim(_ volume: VolumeCase, _ namespace: String, _ server: APIServerUnderTest) async throws {
+            let size: FakeAPIJSONValue = ["storage": "1Gi"]
+            var claim: FakeAPIJSONValue = ["accessModes": ["ReadWriteOnce"], "resources": ["requests": size]]
             claim["storageClassName"] = ""
             if let zones = volume.zones {
                 claim["volumeName"] = .string(namespace)
-                let near: JSONValue = [
+                let near: FakeAPIJSONValue = [
                     "matchExpressions": [["key": "zone", "operator": "In", "values": .array(zones)]]
                 ]
-                let spec: JSONValue = [
+                let spec: FakeAPIJSONValue = [
                     "capacity": size, "accessModes": ["ReadWriteOnce"], "local": ["path": "/data"],
                     "claimRef": ["namespace": .string(namespace), "name": "data"],
                     "nodeAffinity": ["required": ["nodeSelectorTerms": [near]]],
                 ]
-                let object: JSONValue = ["metadata": ["name": .string(namespace)], "spec": spec]
+                let object: FakeAPIJSONValue = ["metadata": ["name": .string(namespace)], "spec": spec]
                 try await server.create("/api/v1/persistentvolumes", object)
             }
             let path = server.path(namespace, "persistentvolumeclaims")
@@ -54,25 +54,31 @@ extension Contract {
             }
         }
 
-        @Test(arguments: selection) func `a pod chooses its nodes`(what: Case) async throws { try await hold(what) }
+        @Test(arguments: selection) func `a pod chooses its nodes`(what: SchedulingCase) async throws {
+            try await hold(what)
+        }
 
-        @Test(arguments: taints) func `a node chooses its pods`(what: Case) async throws { try await hold(what) }
+        @Test(arguments: taints) func `a node chooses its pods`(what: SchedulingCase) async throws {
+            try await hold(what)
+        }
 
-        @Test(arguments: room) func `a pod needs room`(what: Case) async throws { try await hold(what) }
+        @Test(arguments: room) func `a pod needs room`(what: SchedulingCase) async throws { try await hold(what) }
 
-        @Test(arguments: company) func `a pod chooses its company`(what: Case) async throws { try await hold(what) }
+        @Test(arguments: company) func `a pod chooses its company`(what: SchedulingCase) async throws {
+            try await hold(what)
+        }
 
         /// Holds the scheduler to a case on three nodes that only the namespace's pods choose.
         private func hold(
-            _ what: Case,
-            before: (ContractServer, String) async throws -> Void = { _, _ in },
-            after: (ContractServer, String) async throws -> Void = { _, _ in }
+            _ what: SchedulingCase,
+            before: (APIServerUnderTest, String) async throws -> Void = { _, _ in },
+            after: (APIServerUnderTest, String) async throws -> Void = { _, _ in }
         ) async throws {
             try await inNamespace { server, namespace in
                 let names = ["a", "b", "c"].map { "\(namespace)-\($0)" }
                 let nodes = names.enumerated().map { index, name in
-                    let labels = JSONValue(["contract": namespace])
-                    return Made.node(
+                    let labels = FakeAPIJSONValue(["contract": namespace])
+                    return ManifestBuilder.node(
                         name,
                         labels: labels.with(what.labels.isEmpty ? [:] : what.labels[index]),
                         taints: what.taints.isEmpty ? [] : what.taints[index],
@@ -89,10 +95,10 @@ extension Contract {
         }
 
         private func place(
-            _ what: Case,
+            _ what: SchedulingCase,
             _ names: [String],
             _ namespace: String,
-            _ server: ContractServer
+            _ server: APIServerUnderTest
         ) async throws {
             let cordon = "node.kubernetes.io/unschedulable"
             let own = "/api/v1/nodes?labelSelector=contract%3D\(namespace)"
@@ -105,12 +111,12 @@ extension Contract {
             }
             let path = server.path(namespace, "pods")
             for (index, other) in what.present.enumerated() {
-                var spec = Made.spec(other.spec)
+                var spec = ManifestBuilder.spec(other.spec)
                 spec["nodeName"] = .string(names[other.node])
                 spec["nodeSelector"] = nil
-                try await server.create(path, Made.pod("other-\(index)", labels: other.labels, spec: spec))
+                try await server.create(path, ManifestBuilder.pod("other-\(index)", labels: other.labels, spec: spec))
             }
-            var spec = Made.spec(what.spec, requests: what.requests, ports: what.ports)
+            var spec = ManifestBuilder.spec(what.spec, requests: what.requests, ports: what.ports)
             spec["nodeSelector"] = what.spec["nodeSelector"]
             spec["nodeSelector", "contract"] = .string(namespace)
             if what.requests["example.com/gpu"] != nil {
@@ -118,7 +124,7 @@ extension Contract {
                 container["resources", "limits"] = ["example.com/gpu": "1"]
                 spec["containers"] = [container]
             }
-            try await server.create(path, Made.pod("subject", labels: what.own, spec: spec))
+            try await server.create(path, ManifestBuilder.pod("subject", labels: what.own, spec: spec))
             let query = path + "?fieldSelector=metadata.name%3Dsubject"
             let pods = try await server.until("a place, or none", query) { pods in
                 pods.first?.nodeName != nil || pods.first?.condition("PodScheduled") == "False"

@@ -6,7 +6,7 @@ extension Contract {
     /// Whether pods that are not ready may leave (`unhealthyPodEvictionPolicy`, Kubernetes 1.27 and later; the default since
     /// then says the same as none).
     struct UnhealthyPodTests {
-        struct Case: Sendable, CustomTestStringConvertible {
+        struct UnhealthyPodCase: Sendable, CustomTestStringConvertible {
             var policy: String?
             /// How many of the three pods are ready; two must be.
             var ready: Int
@@ -17,28 +17,29 @@ extension Contract {
         }
 
         static let cases = [
-            Case(policy: nil, ready: 2, status: 201), Case(policy: nil, ready: 1, status: 429),
-            Case(policy: "IfHealthyBudget", ready: 2, status: 201),
-            Case(policy: "IfHealthyBudget", ready: 1, status: 429),
-            Case(policy: "AlwaysAllow", ready: 2, status: 201), Case(policy: "AlwaysAllow", ready: 1, status: 201),
+            UnhealthyPodCase(policy: nil, ready: 2, status: 201), UnhealthyPodCase(policy: nil, ready: 1, status: 429),
+            UnhealthyPodCase(policy: "IfHealthyBudget", ready: 2, status: 201),
+            UnhealthyPodCase(policy: "IfHealthyBudget", ready: 1, status: 429),
+            UnhealthyPodCase(policy: "AlwaysAllow", ready: 2, status: 201),
+            UnhealthyPodCase(policy: "AlwaysAllow", ready: 1, status: 201),
         ]
 
         /// The kubelets of a real control plane do not know the practice cluster's annotation. No server listens at port 1.
-        private static let containerWithFailingProbe: JSONValue = [
+        private static let containerWithFailingProbe: FakeAPIJSONValue = [
             "name": "main", "image": "registry.example.com/app:1",
             "readinessProbe": ["httpGet": ["host": "127.0.0.1", "port": 1]],
         ]
 
         @Test(arguments: cases)
-        func `a pod that is not ready leaves as the budget's policy says`(budget: Case) async throws {
+        func `a pod that is not ready leaves as the budget's policy says`(budget: UnhealthyPodCase) async throws {
             // Older servers drop the field without a word, and hold such pods by the plain count.
-            guard try ContractServer.required().version >= Version(major: 1, minor: 27) else { return }
+            guard try APIServerUnderTest.required().version >= Version(major: 1, minor: 27) else { return }
             try await inNamespace { server, namespace in
                 let path = server.path(namespace, "pods")
                 for number in 0..<3 {
-                    var pod = Made.pod("p\(number)")
+                    var pod = ManifestBuilder.pod("p\(number)")
                     if number >= budget.ready {
-                        pod["metadata", "annotations"] = [PracticeAnnotation.readySeconds: "never"]
+                        pod["metadata", "annotations"] = [FakePodTimingAnnotation.readySeconds: "never"]
                         pod["spec", "containers"] = [Self.containerWithFailingProbe]
                     }
                     try await server.create(path, pod)
@@ -47,7 +48,7 @@ extension Contract {
                     pods.count { $0["status", "phase"] == "Running" } == 3
                         && pods.count(where: \.isReady) == budget.ready
                 }
-                var rule: JSONValue = ["minAvailable": 2]
+                var rule: FakeAPIJSONValue = ["minAvailable": 2]
                 rule["unhealthyPodEvictionPolicy"] = budget.policy.map { .string($0) }
                 try await server.protect(namespace, rule, allows: 0)
                 let answer = try await server.evict(namespace, "p2")

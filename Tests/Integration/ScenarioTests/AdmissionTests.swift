@@ -4,88 +4,99 @@ import Simulation
 import Testing
 
 struct AdmissionTests {
-    @Test(arguments: Cases.of(PodSecurity.cases, Quotas.cases, SilentWebhooks.cases, LoneWebhooks.cases))
-    func `no pod leaves unless the API server takes the next one`(_ example: Case) throws { try example.check() }
+    @Test(
+        arguments: PlanCases.of(
+            PodSecurityCases.cases,
+            ResourceQuotaCases.cases,
+            UnavailableWebhookCases.cases,
+            SinglePodWebhookCases.cases
+        )
+    )
+    func `no pod leaves unless the API server takes the next one`(_ example: PlanCase) throws { try example.check() }
 
     @Test func `a pod stays if the next one asks for more than the quota leaves`() throws {
-        let cluster = try Quotas.limited(["hard": ["cpu": "300m"]]).cluster()
+        let cluster = try ResourceQuotaCases.limited(["hard": ["cpu": "300m"]]).cluster()
         var pod = try #require(cluster.pod(PodID(namespace: "shop", name: "web-1")))
-        #expect(Caveats(cluster).of(pod).isEmpty)
+        #expect(EvictionRiskFinder(cluster).of(pod).isEmpty)
         var next = pod
         next.requests.cpu += 100
         pod.successor = .other(next)
-        #expect(!Caveats(cluster.withPods(cluster.pods.filter { $0.id != pod.id } + [pod])).of(pod).isEmpty)
+        #expect(!EvictionRiskFinder(cluster.withPods(cluster.pods.filter { $0.id != pod.id } + [pod])).of(pod).isEmpty)
     }
 
     @Test func `a quota counts also where only a part of the pods is seen`() throws {
-        let cluster = try Quotas.limited(["hard": ["pods": "2"]]).cluster()
+        let cluster = try ResourceQuotaCases.limited(["hard": ["pods": "2"]]).cluster()
         let pod = try #require(cluster.pod(PodID(namespace: "shop", name: "web-1")))
         let near = cluster.withPods([pod]).surroundings(of: ["w-1"])
-        #expect(Caveats(near).of(pod).isEmpty, "one pod alone is within the quota")
-        #expect(!Caveats(cluster.surroundings(of: ["w-1"]).withPods([pod])).of(pod).isEmpty)
+        #expect(EvictionRiskFinder(near).of(pod).isEmpty, "one pod alone is within the quota")
+        #expect(!EvictionRiskFinder(cluster.surroundings(of: ["w-1"]).withPods([pod])).of(pod).isEmpty)
     }
 }
 
 /// Namespaces that enforce a Pod Security Standard: they leave the pods alone that they have, and take no such pod again.
-private enum PodSecurity {
-    static func under(_ level: String, _ spec: JSONValue, of kind: String = "ReplicaSet") -> Situation {
-        Situation(workers: 2).pod("shop/web-1", on: "w-1", of: kind, spec: spec)
+private enum PodSecurityCases {
+    static func under(_ level: String, _ spec: FakeAPIJSONValue, of kind: String = "ReplicaSet") -> TestCluster {
+        TestCluster(workers: 2).pod("shop/web-1", on: "w-1", of: kind, spec: spec)
             .object("Namespace", "shop", metadata: ["labels": ["pod-security.kubernetes.io/enforce": .string(level)]])
     }
 
     /// What `baseline` refuses, with a word of the message.
-    static let refused: [(spec: JSONValue, word: String)] = [
+    static let refused: [(spec: FakeAPIJSONValue, word: String)] = [
         (["hostNetwork": true], "hostNetwork"), (["hostPID": true], "hostPID"), (["hostIPC": true], "hostIPC"),
         (["volumes": [["name": "v", "hostPath": ["path": "/data"]]]], "hostPath"),
-        (Spec.main(["securityContext": ["privileged": true]]), "privileged"),
+        (SpecBuilder.main(["securityContext": ["privileged": true]]), "privileged"),
         (
             ["initContainers": [["name": "main", "securityContext": ["capabilities": ["add": ["NET_ADMIN"]]]]]],
             "capabilities"
         ),
-        (Spec.main(["securityContext": [:], "ports": [["containerPort": 80, "hostPort": 80]]]), "hostPort"),
+        (SpecBuilder.main(["securityContext": [:], "ports": [["containerPort": 80, "hostPort": 80]]]), "hostPort"),
     ]
 
     /// A namespace's level, what a container says of its rights, and whether the pod may leave.
-    static let rights: [(level: String, context: JSONValue, mayLeave: Bool)] = [
+    static let rights: [(level: String, context: FakeAPIJSONValue, mayLeave: Bool)] = [
         ("baseline", [:], true), ("baseline", ["capabilities": ["add": ["NET_BIND_SERVICE"], "drop": ["ALL"]]], true),
         ("restricted", [:], false), ("restricted", ["allowPrivilegeEscalation": false], false),
         ("restricted", ["allowPrivilegeEscalation": false, "runAsNonRoot": true], true),
     ]
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         for (spec, word) in refused {
             for level in ["baseline", "restricted"] {
-                Case("a pod that its namespace would not take again keeps its node in service: \(word), \(level)")
+                PlanCase("a pod that its namespace would not take again keeps its node in service: \(word), \(level)")
                     .given(under(level, spec)).obstacle().of(.evictionForbidden).on("w-1")
                     .saying("…\(level)…").saying("…\(word)…")
                     .advising("…kubectl label namespace shop pod-security.kubernetes.io/enforce=privileged…")
             }
-            Case("a privileged namespace takes any pod: \(word)").given(under("privileged", spec)).obstacles([])
+            PlanCase("a privileged namespace takes any pod: \(word)").given(under("privileged", spec)).obstacles([])
         }
         for (level, context, mayLeave) in rights {
-            Case("only a restricted namespace wants its containers to give up their rights: \(level), \(context.text)")
-                .given(under(level, Spec.main(["securityContext": context]).and(["securityContext": [:]])))
-                .obstacles(mayLeave ? [] : [.evictionForbidden])
+            PlanCase(
+                "only a restricted namespace wants its containers to give up their rights: \(level), \(context.text)"
+            )
+            .given(under(level, SpecBuilder.main(["securityContext": context]).and(["securityContext": [:]])))
+            .obstacles(mayLeave ? [] : [.evictionForbidden])
         }
-        Case("nothing is held against a pod of which the snapshot does not tell its rights, or that stays on its node")
-            .given(under("restricted", [:]), under("baseline", ["hostNetwork": true], of: "DaemonSet")).obstacles([])
-        Case("with a waiver a pod is evicted that its namespace would not take again")
+        PlanCase(
+            "nothing is held against a pod of which the snapshot does not tell its rights, or that stays on its node"
+        )
+        .given(under("restricted", [:]), under("baseline", ["hostNetwork": true], of: "DaemonSet")).obstacles([])
+        PlanCase("with a waiver a pod is evicted that its namespace would not take again")
             .given(under("baseline", ["hostPID": true])).waiving(.evictionForbidden, ["shop/web"])
             .takes(inAnyOrder: twoWorkers).unwaived().isRefused()
     }
 }
 
 /// A quota that came after the pods of its namespace, or was lowered: they run on, and none of them is created again.
-private enum Quotas {
+private enum ResourceQuotaCases {
     /// Three pods of 100m in `shop`, each on a node of its own; on a fourth a finished one, and one of `other`.
-    static func limited(_ quota: JSONValue) -> Situation {
-        Situation(workers: 4).pods("shop/web", on: threeWorkers).pod("other/api", on: "w-4")
+    static func limited(_ quota: FakeAPIJSONValue) -> TestCluster {
+        TestCluster(workers: 4).pods("shop/web", on: threeWorkers).pod("other/api", on: "w-4")
             .pod("shop/done", on: "w-4", of: "Job").with("done", "status.phase", "Succeeded")
             .object("ResourceQuota", "shop/team", ["spec": quota])
     }
 
     /// A quota, and the resource in which three pods of 100m exceed it.
-    static let quotas: [(spec: JSONValue, resource: String?)] = [
+    static let quotas: [(spec: FakeAPIJSONValue, resource: String?)] = [
         (["hard": ["pods": "2"]], "pods"), (["hard": ["pods": "3"]], nil),
         (["hard": ["requests.cpu": "250m", "pods": "9"]], "cpu"), (["hard": ["cpu": "300m"]], nil),
         // They ask for no memory, and secrets are no matter of pods.
@@ -93,43 +104,43 @@ private enum Quotas {
         (["hard": ["pods": "2"], "scopes": ["BestEffort"]], nil),
     ]
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         for (spec, resource) in quotas {
-            Case("a pod stays where a quota would refuse the next one: \(spec.text)")
+            PlanCase("a pod stays where a quota would refuse the next one: \(spec.text)")
                 .given(limited(spec)).blocks(resource == nil ? [] : threeWorkers).of(.evictionForbidden)
                 .saying("…the quota team in \(resource ?? "")…").advising("…kubectl -n shop edit resourcequota team…")
         }
         // The quota's own count of what containers may use at most.
         let limits = limited(["hard": ["limits.cpu": "3", "limits.memory": "6Gi"]])
         for (used, isExceeded) in [("4", true), ("3", false), ("2500m", false)] {
-            Case("a pod stays where the limits of containers exceed a quota: \(used) of 3")
+            PlanCase("a pod stays where the limits of containers exceed a quota: \(used) of 3")
                 .given(limits.with("team", "status.used", ["limits.cpu": .string(used), "limits.memory": "6Gi"]))
                 .blocks(isExceeded ? threeWorkers : []).saying("…the quota team in limits.cpu…")
         }
-        Case("the verifier goes by the quota too")
+        PlanCase("the verifier goes by the quota too")
             .given(limited(["hard": ["pods": "2"]])).waiving(.evictionForbidden, ["shop/web"])
             .takes(count: 4).unwaived().isRefused()
     }
 }
 
 /// Webhooks that must not fail and get no answer: the pods that they judge run on, and none of them is created again.
-private enum SilentWebhooks {
+private enum UnavailableWebhookCases {
     /// One pod on `w-1` that a webhook judges. Not even the namespace of its Service is there.
-    static func judged(_ fields: JSONValue = [:]) -> Situation {
-        let usual: JSONValue = [
+    static func judged(_ fields: FakeAPIJSONValue = [:]) -> TestCluster {
+        let usual: FakeAPIJSONValue = [
             "rules": [["apiGroups": [""], "operations": ["CREATE"], "resources": ["pods"]]],
             "namespaceSelector": ["matchLabels": ["mesh": "on"]],
         ]
-        return Situation(workers: 2).object("Namespace", "shop", metadata: ["labels": ["mesh": "on"]])
+        return TestCluster(workers: 2).object("Namespace", "shop", metadata: ["labels": ["mesh": "on"]])
             .pod("shop/web-1", on: "w-1").webhook("Mutating", at: "mesh/inject", for: "CREATE pods", usual.and(fields))
     }
 
-    static func broken(_ fields: JSONValue = [:]) -> Situation {
+    static func broken(_ fields: FakeAPIJSONValue = [:]) -> TestCluster {
         judged(fields).object("Namespace", "mesh").service("mesh/inject").pod("mesh/inject-1", on: "w-2", ready: false)
     }
 
     /// Why the pod can be created without an answer.
-    static let exceptions: [JSONValue] = [
+    static let exceptions: [FakeAPIJSONValue] = [
         ["failurePolicy": "Ignore"], ["clientConfig": ["url": "https://hooks.example/inject"]],
         ["namespaceSelector": ["matchLabels": ["mesh": "off"]]],
         ["objectSelector": ["matchExpressions": [["key": "app", "operator": "NotIn", "values": ["web"]]]]],
@@ -137,19 +148,19 @@ private enum SilentWebhooks {
         ["rules": [["apiGroups": ["*"], "operations": ["*"], "resources": ["*"], "scope": "Cluster"]]],
     ]
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         let mesh = judged().object("Namespace", "mesh")
         let resting = mesh.service("mesh/inject").controller("Deployment", "mesh/inject", replicas: 0)
         let (gone, again) = (
             "its Service mesh/inject does not exist", "install again what belongs to the Service mesh/inject"
         )
-        let silences: [(situation: Situation, reason: String, remedy: String)] = [
+        let silences: [(situation: TestCluster, reason: String, remedy: String)] = [
             (broken(), "no pod behind its Service mesh/inject is Ready", "wait until mesh/inject-1 is Ready"),
             (resting, "Deployment mesh/inject behind it has 0 replicas", "scale Deployment mesh/inject up"),
             (mesh.service("shop/web", ["selector": ["app": "inject"]]), gone, again), (judged(), gone, again),
         ]
         for (number, silence) in silences.enumerated() {
-            Case(
+            PlanCase(
                 "a pod stays where a webhook without an answer would refuse the next one: \(number), \(silence.reason)"
             )
             .given(silence.situation).obstacles([.evictionForbidden]).on("w-1")
@@ -157,28 +168,28 @@ private enum SilentWebhooks {
             .advising("\(silence.remedy)…kubectl delete mutatingwebhookconfiguration/inject")
         }
         let (unseen, keptByHand) = (mesh.service("mesh/inject"), mesh.object("Service", "mesh/inject", ["spec": [:]]))
-        Case("a webhook that answers, or may, holds no pod")
+        PlanCase("a webhook that answers, or may, holds no pod")
             .given(unseen.pod("mesh/inject-1", on: "w-2"), unseen, keptByHand).obstacles([])
         for fields in exceptions {
-            Case("a webhook without an answer holds no pod that it does not judge: \(fields.text)")
+            PlanCase("a webhook without an answer holds no pod that it does not judge: \(fields.text)")
                 .given(broken(fields)).obstacles([])
         }
-        Case("only with a waiver is a pod evicted whose webhook gets no answer")
+        PlanCase("only with a waiver is a pod evicted whose webhook gets no answer")
             .given(broken()).waiving(.evictionForbidden, ["shop/web"]).takes(inAnyOrder: twoWorkers).unwaived()
             .isRefused()
     }
 }
 
 /// Webhooks that must answer, and who answers them.
-private enum LoneWebhooks {
+private enum SinglePodWebhookCases {
     /// One pod on `w-1` behind a webhook.
-    static func answering(_ request: String, _ fields: JSONValue = [:], pinned: Bool = false) -> Situation {
-        Situation(workers: 2).pod("guard/hook", on: "w-1", pinned: pinned).service("guard/hook")
+    static func answering(_ request: String, _ fields: FakeAPIJSONValue = [:], pinned: Bool = false) -> TestCluster {
+        TestCluster(workers: 2).pod("guard/hook", on: "w-1", pinned: pinned).service("guard/hook")
             .webhook("Validating", at: "guard/hook", for: request, fields.and(["failurePolicy": "Fail"]))
     }
 
     /// Where it does not judge its own pods, the new pod can be created without the old one.
-    static let selections: [(fields: JSONValue, judgesItself: Bool, stopsAll: Bool)] = [
+    static let selections: [(fields: FakeAPIJSONValue, judgesItself: Bool, stopsAll: Bool)] = [
         ([:], true, true), (["objectSelector": [:]], true, true),
         (["namespaceSelector": ["matchLabels": ["kubernetes.io/metadata.name": "guard"]]], true, false),
         (["namespaceSelector": ["matchLabels": ["kubernetes.io/metadata.name": "shop"]]], false, false),
@@ -188,24 +199,24 @@ private enum LoneWebhooks {
         ),
     ]
 
-    @Cases static var cases: [Case] {
-        let mesh = Situation(workers: 3).service("mesh/inject")
+    @PlanCases static var cases: [PlanCase] {
+        let mesh = TestCluster(workers: 3).service("mesh/inject")
             .webhook("Mutating", at: "mesh/inject", for: "CREATE pods")
-        Case("the only pod behind a webhook that must answer is told of")
+        PlanCase("the only pod behind a webhook that must answer is told of")
             .given(mesh.pods("mesh/inject", on: ["w-1"])).tells(.loneWebhook)
             .saying("…while it moves, no pod can be created")
             .given(mesh.pods("mesh/inject", on: twoWorkers)).never(.loneWebhook)
-        let own: JSONValue = [["apiGroups": ["cert-manager.io"], "operations": ["*"], "resources": ["*/*"]]]
-        Case("a webhook for kinds of its own judges no pod and no node")
+        let own: FakeAPIJSONValue = [["apiGroups": ["cert-manager.io"], "operations": ["*"], "resources": ["*/*"]]]
+        PlanCase("a webhook for kinds of its own judges no pod and no node")
             .given(answering("* */*", ["rules": own], pinned: true)).only("w-1").takes(["w-1"])
             .finds(times: 0) { $0.message.contains("can be created") }
-        Case("without the answer about bindings the scheduler places no pod")
+        PlanCase("without the answer about bindings the scheduler places no pod")
             .given(answering("CREATE pods/binding"), answering("CREATE pods/*"), answering("CREATE */*")).only("w-1")
             .tells(.loneWebhook).saying("…the scheduler can place no pod")
 
         // The node could never be uncordoned: that is a change which only this pod may let pass.
         let gate = answering("UPDATE nodes", pinned: true)
-        Case("who alone lets changes of nodes pass cannot wait for its own node, by no waiver either")
+        PlanCase("who alone lets changes of nodes pass cannot wait for its own node, by no waiver either")
             .given(answering("UPDATE nodes")).only("w-1").takes(["w-1"])
             .given(gate).only("w-1").takes([]).blocks(["w-1"]).saying("…no node can be uncordoned…").waivable(as: nil)
             .forced(["w-1"], ["guard/hook": "w-1"]).isRefused()
@@ -216,7 +227,7 @@ private enum LoneWebhooks {
         for (name, subject) in [
             ("hook.example", "the webhook hook.example"), ("g.example", "2 webhooks, such as g.example"),
         ] {
-            Case("a pod that alone answers several webhooks is told of once: \(subject)")
+            PlanCase("a pod that alone answers several webhooks is told of once: \(subject)")
                 .given(
                     answering("CREATE secrets")
                         .webhook("Mutating", at: "guard/hook", for: "CREATE pods", ["name": "\(name)"])
@@ -225,11 +236,11 @@ private enum LoneWebhooks {
         }
         let some = "…the pods that it judges cannot be created"
         for (fields, judgesItself, stopsAll) in selections {
-            Case("a webhook is to except its own namespace only if it judges its own pods: \(fields.text)")
+            PlanCase("a webhook is to except its own namespace only if it judges its own pods: \(fields.text)")
                 .given(answering("CREATE pods", fields)).only("w-1").tells(.loneWebhook)
                 .advising("…except its own namespace…", judgesItself).saying(stopsAll ? "…no pod can be created" : some)
         }
-        Case("a webhook for some pods only stops those")
+        PlanCase("a webhook for some pods only stops those")
             .given(answering("CREATE pods", ["namespaceSelector": ["matchLabels": ["team": "a"]]])).only("w-1")
             .tells(.loneWebhook).saying(some)
     }

@@ -4,21 +4,28 @@ import Simulation
 import Testing
 
 struct AdviceTests {
-    @Test(arguments: Cases.of(LastingAdvice.cases, SingleReplicas.cases, Vaults.cases))
-    func `who would be down is told, with advice that can be followed`(_ example: Case) throws { try example.check() }
+    @Test(arguments: PlanCases.of(DurableFixCases.cases, SingleReplicaCases.cases, SealedVaultCases.cases))
+    func `who would be down is told, with advice that can be followed`(_ example: PlanCase) throws {
+        try example.check()
+    }
 }
 
 /// What a finding advises has to last: operators take changes of their own objects back.
-private enum LastingAdvice {
+private enum DurableFixCases {
     /// A workload of one pod, and what manages it.
-    static func web(_ kind: String, app: String = "web", manager: String? = nil, _ spec: JSONValue = [:]) -> Situation {
-        Situation(workers: 2).controller(kind, "shop/web", app: app, manager: manager, template: spec)
+    static func web(
+        _ kind: String,
+        app: String = "web",
+        manager: String? = nil,
+        _ spec: FakeAPIJSONValue = [:]
+    ) -> TestCluster {
+        TestCluster(workers: 2).controller(kind, "shop/web", app: app, manager: manager, template: spec)
             .pod("shop/web-0", on: "w-1", of: kind, app: app, spec: spec)
     }
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         let twice = "accept the outage; if it can run twice, add a replica first"
-        Case("a second replica is asked for where its number is set")
+        PlanCase("a second replica is asked for where its number is set")
             .given(web("ReplicationController")).only("w-1").tells(.singleReplica)
             .advising("\(twice): kubectl -n shop scale replicationcontroller web --replicas=2")
             .given(web("StatefulSet", manager: "Prometheus/k8s")).only("w-1").tells(.singleReplica)
@@ -39,29 +46,29 @@ private enum LastingAdvice {
             ),
         ]
         for (app, manager, fix) in pinned {
-            Case("a pod that names its node is moved by who wrote that: \(app)")
-                .given(web("StatefulSet", app: app, manager: manager, Spec.pinned(to: "w-1"))).leaving("w-1")
+            PlanCase("a pod that names its node is moved by who wrote that: \(app)")
+                .given(web("StatefulSet", app: app, manager: manager, SpecBuilder.pinned(to: "w-1"))).leaving("w-1")
                 .obstacles([.pinnedPod]).advising(fix)
         }
 
         // Two controllers would do the same work, and two caches would answer differently.
-        Case("no command doubles a pod that may have data of its own")
+        PlanCase("no command doubles a pod that may have data of its own")
             .given(web("StatefulSet"), web("ReplicationController", ["volumes": [["name": "data", "emptyDir": [:]]]]))
             .only("w-1").tells(.singleReplica).advising("accept the outage, and choose a quiet time for it")
-        Case("a budget for one pod names the object that sets the replicas")
+        PlanCase("a budget for one pod names the object that sets the replicas")
             .given(web("StatefulSet", manager: "Keycloak/login").budget("shop/web", ["minAvailable": 1])).only("w-1")
             .obstacle().advising("raise the replicas to 2 in the Keycloak login, or lower minAvailable")
 
         let worker = web("StatefulSet").budget("shop/worker", ["maxUnavailable": 1])
         for replicas in [0, 1] {
-            Case("a budget without pods may be for a workload that rests: \(replicas) replicas")
+            PlanCase("a budget without pods may be for a workload that rests: \(replicas) replicas")
                 .given(worker.controller("Deployment", "shop/worker", replicas: replicas)).tells(.emptyBudget)
                 .advising("nothing, if it is for Deployment shop/worker…", replicas == 0)
         }
-        let resting = Situation(workers: 1).controller("Deployment", "shop/search", replicas: 0)
+        let resting = TestCluster(workers: 1).controller("Deployment", "shop/search", replicas: 0)
             .controller("Deployment", "shop/worker", replicas: 0)
         let mend = "correct its selector, or delete it"
-        Case("only a workload that the budget would select is named as the resting one")
+        PlanCase("only a workload that the budget would select is named as the resting one")
             .given(resting.budget("shop/b", ["maxUnavailable": 1], selecting: ["app": "worker"])).tells(.emptyBudget)
             .advising("nothing, if it is for Deployment shop/worker, which has 0 replicas; otherwise \(mend)")
             .given(resting.budget("shop/typo", ["maxUnavailable": 1])).tells(.emptyBudget).advising(mend)
@@ -69,27 +76,27 @@ private enum LastingAdvice {
 }
 
 /// Who is told to be down for a while, and what is advised against that.
-private enum SingleReplicas {
-    @Cases static var cases: [Case] {
+private enum SingleReplicaCases {
+    @PlanCases static var cases: [PlanCase] {
         // As `kubectl get nodes,pods` gives it.
         for kind in ["ReplicaSet", "StatefulSet", "Cluster"] {
-            let one = Situation(workers: 3).pod("shop/web-1", on: "w-1", of: kind)
-            Case("a workload that the snapshot does not hold has as many replicas as pods: \(kind)")
+            let one = TestCluster(workers: 3).pod("shop/web-1", on: "w-1", of: kind)
+            PlanCase("a workload that the snapshot does not hold has as many replicas as pods: \(kind)")
                 .given(one).takes(count: 3).tells(.singleReplica, times: 1)
                 .given(one.pod("shop/web-2", on: "w-2", of: kind)).takes(count: 3).never(.singleReplica)
         }
         // Want of room can be mended.
-        Case("the only pod of such a workload does not wait for its node either where room is short")
-            .given(Situation().nodes(["w-1"], cpu: "8").nodes(["w-2"]).pod("shop/big", on: "w-1", cpu: "6"))
+        PlanCase("the only pod of such a workload does not wait for its node either where room is short")
+            .given(TestCluster().nodes(["w-1"], cpu: "8").nodes(["w-2"]).pod("shop/big", on: "w-1", cpu: "6"))
             .only("w-1").obstacles([.noRoom])
 
         // Two databases with disks of the only server keep it in service, as its PDB lets one of them go.
-        let slow = Spec.grace(3600).and(["volumes": [["name": "tmp", "emptyDir": [:]]]])
-        let held = Situation(workers: 1).nodes(["cp-1"], labels: Label.controlPlane)
+        let slow = SpecBuilder.grace(3600).and(["volumes": [["name": "tmp", "emptyDir": [:]]]])
+        let held = TestCluster(workers: 1).nodes(["cp-1"], labels: TestLabels.controlPlane)
             .controller("StatefulSet", "shop/db", replicas: 2).budget("shop/db", ["maxUnavailable": 1])
             .pods("shop/db", on: ["cp-1", "cp-1"], of: "StatefulSet", pinned: true)
             .pod("shop/mail-x", on: "cp-1", spec: slow).pod("shop/wiki-x", on: "w-1", spec: slow)
-        Case("nobody is told of outages on a node that stays in service")
+        PlanCase("nobody is told of outages on a node that stays in service")
             .given(held).takes(["w-1"]).obstacles(only: [.pinnedPod]).on("cp-1").never(.controlPlaneQuorum)
             .finds(times: 3) { $0.severity == .warning && $0.pod != nil }.each { $0.pod?.name == "wiki-x" }
             .then { $0.expect("rules", $0.findings.map(\.rule), [.slowShutdown, .singleReplica, .emptyDirectory]) }
@@ -97,12 +104,12 @@ private enum SingleReplicas {
         // Its manifest says that the controller of Calico, for example, must not run twice. What the webhook's users notice says
         // more than that it is down.
         for (strategy, mayRunTwice) in [("Recreate", false), ("RollingUpdate", true)] {
-            let web = Situation(workers: 2)
+            let web = TestCluster(workers: 2)
                 .controller("Deployment", "shop/web", spec: ["strategy": ["type": .string(strategy)]])
                 .controller("ReplicaSet", "shop/web-1", app: "web", manager: "Deployment/web")
                 .pod("shop/web-1-x", on: "w-1", app: "web").service("shop/web")
                 .webhook("Validating", at: "shop/web", for: "CREATE secrets", ["failurePolicy": "Fail"])
-            Case("no second replica is advised for a Deployment that never runs two pods at once: \(strategy)")
+            PlanCase("no second replica is advised for a Deployment that never runs two pods at once: \(strategy)")
                 .given(web).only("w-1").never(.singleReplica)
                 .tells(.loneWebhook).advising("…if it can run twice…", mayRunTwice)
                 .given(web.budget("shop/web", ["minAvailable": 1])).only("w-1")
@@ -112,22 +119,22 @@ private enum SingleReplicas {
 }
 
 /// Servers of Vault and OpenBao, which keep the key to their data in memory only.
-private enum Vaults {
+private enum SealedVaultCases {
     /// Three servers as their chart makes them, each on a node of its own.
-    static func servers(_ app: String, manager: String? = nil) -> Situation {
+    static func servers(_ app: String, manager: String? = nil) -> TestCluster {
         let labels = ["app.kubernetes.io/name": app, "component": "server"]
-        return Situation(workers: 3).controller("StatefulSet", "safe/x", replicas: 3, manager: manager)
+        return TestCluster(workers: 3).controller("StatefulSet", "safe/x", replicas: 3, manager: manager)
             .pods("safe/x", on: threeWorkers, of: "StatefulSet", labels: labels)
     }
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         for (app, program) in [("vault", "vault"), ("openbao", "bao")] {
-            Case("a server that comes back sealed is told of once, with the command that unseals it: \(app)")
+            PlanCase("a server that comes back sealed is told of once, with the command that unseals it: \(app)")
                 .given(servers(app)).takes(count: 3).tells(.sealedVault, times: 1)
                 .advising("…: kubectl -n safe exec -ti x-0 -- \(program) operator unseal")
         }
         // Bank-Vaults has a pod beside them that unseals them.
-        Case("an injector is no server, and an operator unseals its servers itself")
+        PlanCase("an injector is no server, and an operator unseals its servers itself")
             .given(servers("vault-agent-injector"), servers("vault", manager: "Vault/vault"))
             .takes(count: 3).never(.sealedVault)
     }

@@ -5,18 +5,18 @@ import Testing
 struct CanaryTests {
     private static let now = Instant(milliseconds: 1_798_000_000_000)
 
-    private static func policy(canary: Int, maxOut: Int) -> Policy {
-        Policy(maxOut: .count(maxOut), canary: Canary(nodes: canary, soak: .seconds(600)))
+    private static func policy(canary: Int, maxOut: Int) -> MaintenancePolicy {
+        MaintenancePolicy(maxOut: .count(maxOut), canary: CanaryPolicy(nodes: canary, soak: .seconds(600)))
     }
 
     @Test(arguments: SampleClusters.names)
     func `each sample cluster gets a proven plan with a canary`(name: String) throws {
         let cluster = try SampleClusters.cluster(name)
         let next = cluster.presentVersion.map { Version(major: $0.major, minor: $0.minor + 1) }
-        let requests: [(Campaign.Purpose?, Int)] = [(.service, 1), (next.map { .upgrade(to: $0) }, 2)]
+        let requests: [(PlanRequest.PlanKind?, Int)] = [(.service, 1), (next.map { .upgrade(to: $0) }, 2)]
         for case (let purpose?, let canary) in requests {
-            let (policy, campaign) = (Self.policy(canary: canary, maxOut: 3), Campaign(purpose: purpose))
-            let plan = Situation.plan(campaign, policy, on: cluster, at: Self.now)
+            let (policy, campaign) = (Self.policy(canary: canary, maxOut: 3), PlanRequest(purpose: purpose))
+            let plan = TestCluster.plan(campaign, policy, on: cluster, at: Self.now)
             let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign)
             #expect(verifier.brokenClaims(of: plan) == [], "\(purpose)")
         }
@@ -24,12 +24,14 @@ struct CanaryTests {
 
     @Test func `a canary whose nodes cannot leave together takes several waves, and then wider ones begin`() throws {
         // The first node that can leave is alone in its zone.
-        let situation = Situation().each(["a": ["w-1"], "b": ["w-2", "w-3", "w-4", "w-5"]].sorted { $0.key < $1.key }) {
+        let situation = TestCluster().each(
+            ["a": ["w-1"], "b": ["w-2", "w-3", "w-4", "w-5"]].sorted { $0.key < $1.key }
+        ) {
             $0.nodes($1.value, labels: ["topology.kubernetes.io/zone": $1.key])
         }
         var policy = Self.policy(canary: 2, maxOut: 4)
         policy.oneZoneAtATime = true
-        var plan = try situation.plan(Campaign(purpose: .service), policy)
+        var plan = try situation.plan(PlanRequest(purpose: .service), policy)
         #expect(plan.waves.prefix(while: \.isCanary).flatMap(\.nodes).count == 2, "\(plan.waves)")
         #expect(try situation.claims(against: plan) == [])
 

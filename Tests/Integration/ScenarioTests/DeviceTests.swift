@@ -5,18 +5,18 @@ import Testing
 /// Devices that pods get by ResourceClaims, or by an extended resource that a driver serves.
 struct DeviceTests {
     @Test(arguments: cases)
-    func `a pod goes only where it gets its devices`(_ example: Case) throws { try example.check() }
+    func `a pod goes only where it gets its devices`(_ example: PlanCase) throws { try example.check() }
 
     /// `gpu-1` and `gpu-2` with devices of the given models, `cpu-1` without; `ai/infer-1` on `gpu-1` claims one.
     static func inference(
         _ first: [String] = ["A"],
         beside second: [String] = ["A"],
         selector: String = #"device.driver == "gpu.example""#,
-        request: JSONValue = [:],
+        request: FakeAPIJSONValue = [:],
         version: String = "v1"
-    ) -> Situation {
-        let selectors: JSONValue = [["cel": ["expression": .string(selector)]]]
-        return Situation().nodes(["gpu-1", "gpu-2", "cpu-1"]).slice(first, of: "gpu-1", version)
+    ) -> TestCluster {
+        let selectors: FakeAPIJSONValue = [["cel": ["expression": .string(selector)]]]
+        return TestCluster().nodes(["gpu-1", "gpu-2", "cpu-1"]).slice(first, of: "gpu-1", version)
             .slice(second, of: "gpu-2", version)
             .object("DeviceClass", "gpu", api: "resource.k8s.io/\(version)", ["spec": ["selectors": selectors]])
             .claimer("infer-1", on: "gpu-1", request, version)
@@ -33,7 +33,7 @@ struct DeviceTests {
     static let memory = #"device.capacity["gpu.example"].memory.compareTo"#
 
     /// A selector, the memory of the device on `gpu-2`, and whether that will do. The one in use has 80 GiB.
-    static let sizes: [(selector: String, size: JSONValue, fits: Bool)] = [
+    static let sizes: [(selector: String, size: FakeAPIJSONValue, fits: Bool)] = [
         (#"\#(memory)(quantity("40Gi")) >= 0"#, "48Gi", true),
         ("device.capacity['gpu.example'].memory.compareTo(quantity('40Gi')) >= 0", "24Gi", false),
         (#"device.driver == "gpu.example" && \#(memory)(quantity("40Gi")) > 0"#, "48Gi", true),
@@ -41,9 +41,9 @@ struct DeviceTests {
         (#"device.driver == "x" || \#(memory)(quantity("1Gi")) > 0"#, "48Gi", false),
     ]
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         for version in ["v1", "v1beta2", "v1beta1"] {
-            Case("a pod moves where a device like its own is free: \(version)")
+            PlanCase("a pod moves where a device like its own is free: \(version)")
                 .given(inference(version: version)).findsDevice(true)
                 .redirected(to: "cpu-1")
                 .isRefused(onlySaying: "wave 1: node cpu-1 has 0 gpu free, the pods moved there request 1")
@@ -51,65 +51,65 @@ struct DeviceTests {
                 .tells(.noRoom).saying("…1 gpu…")
         }
         for (selector, models, fits) in models {
-            Case("expressions are not evaluated, devices are held against the one in use: \(selector), \(models)")
+            PlanCase("expressions are not evaluated, devices are held against the one in use: \(selector), \(models)")
                 .given(inference(beside: models, selector: selector)).findsDevice(fits)
         }
         for (selector, size, fits) in sizes {
             let situation = inference(selector: selector).each(zip(["slice-gpu-1", "slice-gpu-2"], ["80Gi", size])) {
                 $0.with($1.0, "spec.devices", [["name": "gpu-0", "capacity": ["memory": ["value": $1.1]]]])
             }
-            Case("a device will do that has as much as the selector asks for: \(selector)").given(situation)
+            PlanCase("a device will do that has as much as the selector asks for: \(selector)").given(situation)
                 .findsDevice(fits)
         }
-        let uncounted: [JSONValue] = [
+        let uncounted: [FakeAPIJSONValue] = [
             ["allocationMode": "All"], ["adminAccess": true], ["capacity": ["requests": ["memory": "1Gi"]]],
         ]
         for request in uncounted {
-            Case("what cannot be counted is not proven, and somebody may answer for it: \(request.text)")
+            PlanCase("what cannot be counted is not proven, and somebody may answer for it: \(request.text)")
                 .given(inference(request: request)).only("gpu-1").obstacles([.uncountedDevices])
                 .given(inference(request: request)).only("gpu-1").waiving(.uncountedDevices, ["ai/infer-1"])
                 .holds { $0.moves.count { $0.to != $0.from } == 1 }
         }
-        Case("a claim that the snapshot lacks is not proven")
+        PlanCase("a claim that the snapshot lacks is not proven")
             .given(inference().without("ResourceClaim")).only("gpu-1").obstacles([.uncountedDevices])
         let sharing = inference(["A", "A"], beside: ["A", "A"]).claimer("infer-2", on: "gpu-1", device: 1)
             .with("infer-2", "status.resourceClaimStatuses", [["name": "gpu", "resourceClaimName": "infer-1-gpu"]])
-        Case("two pods with one claim are not proven")
+        PlanCase("two pods with one claim are not proven")
             .given(sharing).only("gpu-1").obstacle().saying("…shares its ResourceClaim…")
         let classes = inference().object("DeviceClass", "any", api: "resource.k8s.io/v1")
-        Case("claims of different classes share the devices that both accept")
+        PlanCase("claims of different classes share the devices that both accept")
             .given(classes.claimer("other", on: "gpu-2", ["deviceClassName": "any"])).findsDevice(false)
 
-        let old = Spec.main(["resources": ["limits": ["example.com/gpu": "1"]]])
+        let old = SpecBuilder.main(["resources": ["limits": ["example.com/gpu": "1"]]])
         let served = inference().with("gpu", "spec.extendedResourceName", "example.com/gpu")
             .without("infer-1").without("infer-1-gpu").pod("ai/old", on: "gpu-1", spec: old)
-        Case("an extended resource that a driver serves is found where its devices are free")
+        PlanCase("an extended resource that a driver serves is found where its devices are free")
             .given(served).findsDevice(true).given(served.claimer("other", on: "gpu-2")).findsDevice(false)
-        let plugins = Situation().nodes(["gpu-1", "gpu-2"], status: Spec.offering("example.com/gpu"))
-        Case("a node whose own plugin offers the resource needs no driver")
+        let plugins = TestCluster().nodes(["gpu-1", "gpu-2"], status: SpecBuilder.offering("example.com/gpu"))
+        PlanCase("a node whose own plugin offers the resource needs no driver")
             .given(plugins.pod("ai/old", on: "gpu-1", spec: old)).findsDevice(true)
     }
 }
 
-extension Case {
+extension PlanCase {
     /// The pod of `gpu-1` goes to `gpu-2`; or else it stays, or waits for its node.
-    fileprivate func findsDevice(_ isSo: Bool) -> Case {
+    fileprivate func findsDevice(_ isSo: Bool) -> PlanCase {
         isSo ? only("gpu-1").moves(to: ["gpu-2"]) : only("gpu-1").holds { $0.moves.allSatisfy { $0.to == $0.from } }
     }
 }
 
 /// The versions of the API write a request and a device in different ways.
-extension Situation {
-    fileprivate func slice(_ models: [String], of node: String, _ version: String) -> Situation {
-        let devices = models.enumerated().map { index, model -> JSONValue in
-            let details: JSONValue = [
+extension TestCluster {
+    fileprivate func slice(_ models: [String], of node: String, _ version: String) -> TestCluster {
+        let devices = models.enumerated().map { index, model -> FakeAPIJSONValue in
+            let details: FakeAPIJSONValue = [
                 "attributes": ["model": ["string": "\(model)"], "uuid": ["string": "\(node)\(index)"]]
             ]
-            let device: JSONValue = version == "v1beta1" ? ["basic": details] : details
+            let device: FakeAPIJSONValue = version == "v1beta1" ? ["basic": details] : details
             return device.and(["name": "gpu-\(index)"])
         }
-        let pool: JSONValue = ["name": .string(node), "generation": 1]
-        let spec: JSONValue = [
+        let pool: FakeAPIJSONValue = ["name": .string(node), "generation": 1]
+        let spec: FakeAPIJSONValue = [
             "driver": "gpu.example", "nodeName": .string(node), "pool": pool, "devices": .array(devices),
         ]
         return object("ResourceSlice", "slice-\(node)", api: "resource.k8s.io/\(version)", ["spec": spec])
@@ -120,12 +120,12 @@ extension Situation {
         _ name: String,
         on node: String,
         device: Int = 0,
-        _ request: JSONValue = [:],
+        _ request: FakeAPIJSONValue = [:],
         _ version: String = "v1"
-    ) -> Situation {
-        let details = JSONValue(["deviceClassName": "gpu"]).and(request)
-        let full: JSONValue = version == "v1beta1" ? details : ["exactly": details]
-        let result: JSONValue = [
+    ) -> TestCluster {
+        let details = FakeAPIJSONValue(["deviceClassName": "gpu"]).and(request)
+        let full: FakeAPIJSONValue = version == "v1beta1" ? details : ["exactly": details]
+        let result: FakeAPIJSONValue = [
             "request": "one", "driver": "gpu.example", "pool": "\(node)", "device": "gpu-\(device)",
         ]
         return object("ResourceClaim", "ai/\(name)-gpu", api: "resource.k8s.io/\(version)")

@@ -4,8 +4,8 @@ import Simulation
 import Testing
 
 struct ForbiddenEvictionTests {
-    @Test(arguments: Cases.of(Wishes.cases, Returns.cases, Shutdowns.cases))
-    func `a pod stays that must not leave, or would not come back`(_ example: Case) throws { try example.check() }
+    @Test(arguments: PlanCases.of(DoNotDisruptCases.cases, PodRecreationCases.cases, SlowShutdownCases.cases))
+    func `a pod stays that must not leave, or would not come back`(_ example: PlanCase) throws { try example.check() }
 
     /// Who has cordoned the node, which run asks, and whether the pod holds the node.
     static let cordons: [(owner: String, run: String?, holds: Bool)] = [
@@ -18,16 +18,16 @@ struct ForbiddenEvictionTests {
         run: String?,
         holds: Bool
     ) throws {
-        let situation = Shutdowns.stuck(for: 20).cordoned(by: owner)
+        let situation = SlowShutdownCases.stuck(for: 20).cordoned(by: owner)
         let waiver = Waiver(
             rule: .foreignCordon,
             subject: "w-1",
             reason: "agreed",
             expires: situation.now + .seconds(3600)
         )
-        let (cluster, policy, now) = (try situation.cluster(), Policy(waivers: [waiver]), situation.now)
-        let campaign = Campaign(purpose: .service, nodeNames: ["w-1"])
-        var plan = CampaignPlanner(cluster: cluster, policy: policy, campaign: campaign, createdAt: now, run: run)
+        let (cluster, policy, now) = (try situation.cluster(), MaintenancePolicy(waivers: [waiver]), situation.now)
+        let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1"])
+        var plan = Planner(cluster: cluster, policy: policy, campaign: campaign, createdAt: now, run: run)
             .plan()
         #expect(plan.nodes == (holds ? [] : ["w-1"]))
         plan.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [])]
@@ -36,30 +36,36 @@ struct ForbiddenEvictionTests {
     }
 
     @Test func `its own cordon is no obstacle to a run`() throws {
-        let cluster = try Situation(workers: 2).cordoned(by: "kim@bastion").cluster()
-        let (campaign, now, run) = (Campaign(purpose: .service), Instant(milliseconds: 0), "kim@bastion")
-        let planner = CampaignPlanner(cluster: cluster, policy: Policy(), campaign: campaign, createdAt: now, run: run)
+        let cluster = try TestCluster(workers: 2).cordoned(by: "kim@bastion").cluster()
+        let (campaign, now, run) = (PlanRequest(purpose: .service), Instant(milliseconds: 0), "kim@bastion")
+        let planner = Planner(
+            cluster: cluster,
+            policy: MaintenancePolicy(),
+            campaign: campaign,
+            createdAt: now,
+            run: run
+        )
         #expect(planner.plan().obstacles.isEmpty)
     }
 }
 
-private let three = Situation(workers: 3)
+private let three = TestCluster(workers: 3)
 
-extension Situation {
+extension TestCluster {
     /// `w-1` is cordoned by Evenkeel.
-    fileprivate func cordoned(by owner: String) -> Situation {
+    fileprivate func cordoned(by owner: String) -> TestCluster {
         with("w-1", "metadata.annotations", [Node.cordonOwnerAnnotation: .string(owner)])
             .with("w-1", "spec.unschedulable", true)
     }
 
     /// Somebody needs the node, or that of the pod, for a time.
-    fileprivate func holding(_ name: String, until end: String) -> Situation {
-        with(name, "metadata.annotations", [Hold.annotation: .string(end)])
+    fileprivate func holding(_ name: String, until end: String) -> TestCluster {
+        with(name, "metadata.annotations", [MaintenanceHold.annotation: .string(end)])
     }
 }
 
 /// What people write on their pods and nodes.
-private enum Wishes {
+private enum DoNotDisruptCases {
     /// An annotation, its value, the kind of the pod's controller, and what the plan makes of it.
     static let annotations: [(key: String, value: String, kind: String, severity: Finding.Severity?)] = [
         ("karpenter.sh/do-not-disrupt", "true", "ReplicaSet", .obstacle),
@@ -76,25 +82,25 @@ private enum Wishes {
         ("1969-12-30 over", false), ("until Kim is done", true),
     ]
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         for (key, value, kind, severity) in annotations {
-            Case("an annotation that forbids an eviction is heeded: \(key)=\(value) in a \(kind)")
+            PlanCase("an annotation that forbids an eviction is heeded: \(key)=\(value) in a \(kind)")
                 .given(three.pod("ml/x-1", on: "w-1", of: kind, annotations: [key: value])).only("w-1")
                 .takes(severity == .obstacle ? [] : ["w-1"])
                 .tells(.evictionForbidden, times: severity == nil ? 0 : 1).each { $0.severity == severity }
         }
         // Its next pod has another name, and the same annotation.
         let vetoed = three.pod("shop/web-1", on: "w-1", annotations: ["karpenter.sh/do-not-disrupt": "true"])
-        Case("the waiver that is proposed names the workload").given(vetoed).obstacle().waivable(as: "shop/web")
+        PlanCase("the waiver that is proposed names the workload").given(vetoed).obstacle().waivable(as: "shop/web")
         for subject in ["shop/web", "shop/web-1", "w-1"] {
-            Case("a waiver may name the workload, the pod or the node: \(subject)")
+            PlanCase("a waiver may name the workload, the pod or the node: \(subject)")
                 .given(vetoed).waiving(.evictionForbidden, [subject]).takes(count: 3)
         }
 
         let free = three.workload("shop/x", on: ["w-1"])
         for (end, holds) in ends {
             let (node, pod) = (free.holding("w-1", until: end), free.holding("x-1", until: end))
-            Case("a node that somebody needs stays in service until then, and the proof says so too: \(end)")
+            PlanCase("a node that somebody needs stays in service until then, and the proof says so too: \(end)")
                 .given(node, pod).obstacles(holds ? [.foreignWork] : []).on("w-1")
                 .takes(inAnyOrder: holds ? ["w-2", "w-3"] : threeWorkers)
                 .given(free).shown(on: node).isRefused(holds).shown(on: pod).isRefused(holds)
@@ -102,32 +108,33 @@ private enum Wishes {
         let wanted = free.holding("w-1", until: "1969-12-30").each([("y-1", "1970-01-03"), ("y-2", "1969-12-29")]) {
             $0.pod("shop/\($1.0)", on: "w-1", of: "ReplicaSet/x").holding($1.0, until: $1.1)
         }
-        Case("of two wishes the longer one counts").given(wanted).obstacle(saying: "…1970-01-04…").of(.foreignWork)
-        let taint: JSONValue = ["key": "DeletionCandidateOfClusterAutoscaler", "effect": "PreferNoSchedule"]
-        Case("a node that an autoscaler may delete later is held too")
-            .given(Situation(workers: 2).holding("w-1", until: "1970-01-03").with("w-1", "spec.taints", [taint]))
+        PlanCase("of two wishes the longer one counts").given(wanted).obstacle(saying: "…1970-01-04…").of(.foreignWork)
+        let taint: FakeAPIJSONValue = ["key": "DeletionCandidateOfClusterAutoscaler", "effect": "PreferNoSchedule"]
+        PlanCase("a node that an autoscaler may delete later is held too")
+            .given(TestCluster(workers: 2).holding("w-1", until: "1970-01-03").with("w-1", "spec.taints", [taint]))
             .takes(["w-2"])
         // Left by a run that was given up, or by `evenkeel cordon`: a new run would only wait for it.
-        Case("a node that somebody has cordoned by Evenkeel is theirs, and the command that gives it back is named")
-            .given(Situation(workers: 2).cordoned(by: "kim@bastion")).obstacle().on("w-1")
+        PlanCase("a node that somebody has cordoned by Evenkeel is theirs, and the command that gives it back is named")
+            .given(TestCluster(workers: 2).cordoned(by: "kim@bastion")).obstacle().on("w-1")
             .saying("w-1 was cordoned by kim@bastion")
             .advising("…`evenkeel uncordon w-1 --owner kim@bastion`…").advising("…run…", false)
     }
 }
 
 /// Pods that would not come back, or would come back to where they were.
-private enum Returns {
-    static func single(_ kind: String, template: JSONValue = [:], status: JSONValue = [:]) -> Situation {
+private enum PodRecreationCases {
+    static func single(_ kind: String, template: FakeAPIJSONValue = [:], status: FakeAPIJSONValue = [:]) -> TestCluster
+    {
         three.controller(kind, "shop/x", template: template, status: status)
             .pod("shop/x-1", on: "w-1", of: kind, spec: template)
     }
 
-    static func failing(_ kind: String, _ status: JSONValue) -> Situation {
+    static func failing(_ kind: String, _ status: FakeAPIJSONValue) -> TestCluster {
         single(kind, status: ["conditions": [["type": "ReplicaFailure", "status": status, "reason": "FailedCreate"]]])
     }
 
     /// Work for the scheduler `volcano`, a website that asks for none, and a program that may be this scheduler.
-    static func scheduled(beside program: String, ready: Bool) -> Situation {
+    static func scheduled(beside program: String, ready: Bool) -> TestCluster {
         three.workload("batch/train", on: ["w-1"], of: "StatefulSet").with("train-0", "spec.schedulerName", "volcano")
             .workload("shop/web", on: ["w-2"], of: "StatefulSet")
             .controller("StatefulSet", "system/\(program)", app: "scheduler")
@@ -135,27 +142,29 @@ private enum Returns {
     }
 
     /// The first pod of three is told to end, on a machine that may be dead.
-    static func ending(on state: String, lastReport: JSONValue) -> Situation {
-        three.nodes(["w-0"], status: ["conditions": [Spec.ready(state).and(["lastHeartbeatTime": lastReport])]])
+    static func ending(on state: String, lastReport: FakeAPIJSONValue) -> TestCluster {
+        three.nodes(["w-0"], status: ["conditions": [SpecBuilder.ready(state).and(["lastHeartbeatTime": lastReport])]])
             .controller("StatefulSet", "db/x", replicas: 3)
             .pods("db/x", on: ["w-0", "w-1", "w-2"], of: "StatefulSet", broken: 0)
-            .with("x-0", "metadata.deletionTimestamp", Shutdowns.noon).changed { $0.now = Shutdowns.afterNoon(60) }
+            .with("x-0", "metadata.deletionTimestamp", SlowShutdownCases.noon).changed {
+                $0.now = SlowShutdownCases.afterNoon(60)
+            }
     }
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         for kind in ["ReplicaSet", "ReplicationController"] {
-            Case("a controller that cannot make pods keeps those that it has: \(kind)")
+            PlanCase("a controller that cannot make pods keeps those that it has: \(kind)")
                 .given(failing(kind, "True")).only("w-1").obstacles([.evictionForbidden])
                 .saying("…cannot make pods at present (FailedCreate)…")
                 .given(failing(kind, "False")).only("w-1").obstacles([])
         }
-        let named: JSONValue = ["nodeName": "w-1"]
-        Case("a template with a node's name passes by every cordon")
+        let named: FakeAPIJSONValue = ["nodeName": "w-1"]
+        PlanCase("a template with a node's name passes by every cordon")
             .given(single("ReplicaSet", template: named), single("StatefulSet", template: named)).only("w-1")
             .obstacles([.evictionForbidden]).saying("…spec.nodeName…")
             .given(single("ReplicaSet"), single("StatefulSet")).only("w-1").obstacles([])
         let two = single("ReplicaSet", template: named).workload("shop/y", on: ["w-1"], spec: named)
-        Case("who answers for one workload has not answered for the next one with the same trouble")
+        PlanCase("who answers for one workload has not answered for the next one with the same trouble")
             .given(two).only("w-1").takes([]).blocks(["w-1"]).waivable(as: "shop/x")
             .given(two).only("w-1").waiving(.evictionForbidden, ["shop/x"]).takes([]).blocks(["w-1"])
             .waivable(as: "shop/y")
@@ -163,17 +172,17 @@ private enum Returns {
 
         let set = three.controller("StatefulSet", "db/x", replicas: 3)
             .pods("db/x", on: threeWorkers, of: "StatefulSet", broken: 1)
-        Case("a stateful set that makes pods in their order makes none after a broken one")
+        PlanCase("a stateful set that makes pods in their order makes none after a broken one")
             .given(set.with("x", "spec.podManagementPolicy", "OrderedReady")).defaultBudget(.count(2)).blocks(["w-3"])
             .advising("wait until db/x-1 is Ready; repair it if it does not get there")
             .given(set.with("x", "spec.podManagementPolicy", "Parallel")).defaultBudget(.count(2)).obstacles([])
-        let machines: [(state: String, lastReport: JSONValue, clue: String?)] = [
+        let machines: [(state: String, lastReport: FakeAPIJSONValue, clue: String?)] = [
             ("Unknown", "2026-11-23T12:01:00Z", "kubectl delete node w-0"),
             ("True", "2026-11-23T13:00:00Z", "find out why db/x-0 does not end on w-0"),
             ("True", "2026-11-23T12:01:00Z", nil),
         ]
         for (state, lastReport, clue) in machines {
-            Case("a stateful set makes no pods after one that does not end: \(clue ?? "it may still end")")
+            PlanCase("a stateful set makes no pods after one that does not end: \(clue ?? "it may still end")")
                 .given(ending(on: state, lastReport: lastReport)).only("w-1", "w-2").defaultBudget(.count(2))
                 .takes(count: clue == nil ? 2 : 0).obstacles(only: clue == nil ? [] : [.evictionForbidden])
                 .advising("…\(clue ?? "")…").forced(["w-2"], ["db/x-2": "w-3"])
@@ -181,11 +190,11 @@ private enum Returns {
         }
 
         for program in ["volcano", "volcano-scheduler", "release-volcano-scheduler"] {
-            Case("nothing moves whose own scheduler is not at work: \(program)")
+            PlanCase("nothing moves whose own scheduler is not at work: \(program)")
                 .given(scheduled(beside: program, ready: false)).only("w-1", "w-2").takes(["w-2"])
                 .blocks(["w-1"]).saying("…no new pod gets a node at present…")
         }
-        Case("a scheduler at work, or another program of its name, holds nothing back")
+        PlanCase("a scheduler at work, or another program of its name, holds nothing back")
             .given(
                 scheduled(beside: "volcano-scheduler", ready: true),
                 scheduled(beside: "volcano-admission", ready: false)
@@ -195,8 +204,8 @@ private enum Returns {
 }
 
 /// Pods that may take long to end, or have been told to end and are still there.
-private enum Shutdowns {
-    static let noon: JSONValue = "2026-11-23T12:00:00Z"
+private enum SlowShutdownCases {
+    static let noon: FakeAPIJSONValue = "2026-11-23T12:00:00Z"
 
     static func afterNoon(_ minutes: Int) -> Instant {
         Instant(milliseconds: 1_795_435_200_000) + .seconds(60 * minutes)
@@ -205,51 +214,56 @@ private enum Shutdowns {
     /// A pod on `w-1` whose grace was over at noon, so many minutes ago.
     static func stuck(
         for minutes: Int,
-        finalizers: JSONValue = [],
-        lastReport: JSONValue = "2026-11-23T13:00:00Z"
-    ) -> Situation {
-        Situation()
-            .nodes(twoWorkers, status: ["conditions": [Spec.ready("True").and(["lastHeartbeatTime": lastReport])]])
+        finalizers: FakeAPIJSONValue = [],
+        lastReport: FakeAPIJSONValue = "2026-11-23T13:00:00Z"
+    ) -> TestCluster {
+        TestCluster()
+            .nodes(
+                twoWorkers,
+                status: ["conditions": [SpecBuilder.ready("True").and(["lastHeartbeatTime": lastReport])]]
+            )
             .pod("shop/report-0", on: "w-1", of: "StatefulSet")
             .with("report-0", "metadata", adding: ["deletionTimestamp": noon, "finalizers": finalizers])
             .changed { $0.now = afterNoon(minutes) }
     }
 
-    static func slow(_ kind: String, grace: Int) -> Situation {
-        three.pod("game/x-1", on: "w-1", of: kind, spec: Spec.grace(grace))
+    static func slow(_ kind: String, grace: Int) -> TestCluster {
+        three.pod("game/x-1", on: "w-1", of: kind, spec: SpecBuilder.grace(grace))
     }
 
-    @Cases static var cases: [Case] {
-        Case("a pod that may take longer to end than a drain is given holds its node")
+    @PlanCases static var cases: [PlanCase] {
+        PlanCase("a pod that may take longer to end than a drain is given holds its node")
             .given(slow("StatefulSet", grace: 7200)).only("w-1").obstacle().of(.slowShutdown)
             .saying("game/x-1 may take 2 h to end, and a drain is given 30 min")
             .given(slow("StatefulSet", grace: 7200)).only("w-1").waiving(.slowShutdown, ["game/x"]).takes(["w-1"])
         // RabbitMQ's operator gives its brokers a week, and they mostly need seconds.
-        Case("a pod that is never to be killed does not hold its node")
+        PlanCase("a pod that is never to be killed does not hold its node")
             .given(slow("StatefulSet", grace: 604_800)).only("w-1").takes(["w-1"]).tells(.slowShutdown).being(.warning)
             .given(slow("StatefulSet", grace: 86_399)).only("w-1").takes([]).tells(.slowShutdown).being(.obstacle)
         // The router of OpenShift has an hour for its last connections, and mostly needs seconds.
-        Case("a pod that is replaced while it ends does not hold its node, however long it may take")
+        PlanCase("a pod that is replaced while it ends does not hold its node, however long it may take")
             .given(slow("ReplicaSet", grace: 3600)).only("w-1").takes(["w-1"]).tells(.slowShutdown).being(.warning)
             .saying("…the drain of w-1 fails if it takes longer than 30 min")
         // A StatefulSet makes the next pod once the old one is gone, and a ReplicaSet at once.
         for (kind, allowed, isLong) in [("StatefulSet", 1, true), ("StatefulSet", 2, false), ("ReplicaSet", 1, false)] {
             let pair = three.controller(kind, "game/x", replicas: 2)
-                .pods("game/x", on: ["w-1", "w-1"], of: kind, spec: Spec.grace(1200))
-            Case("pods that wait for each other's end may take too long together: \(allowed) of a \(kind) at a time")
-                .given(pair).only("w-1").defaultBudget(.count(allowed))
-                .obstacles(isLong ? [.slowShutdown] : []).saying("…may take 40 min to end…")
+                .pods("game/x", on: ["w-1", "w-1"], of: kind, spec: SpecBuilder.grace(1200))
+            PlanCase(
+                "pods that wait for each other's end may take too long together: \(allowed) of a \(kind) at a time"
+            )
+            .given(pair).only("w-1").defaultBudget(.count(allowed))
+            .obstacles(isLong ? [.slowShutdown] : []).saying("…may take 40 min to end…")
         }
 
-        let clues: [(finalizers: JSONValue, clue: String)] = [
+        let clues: [(finalizers: FakeAPIJSONValue, clue: String)] = [
             ([], "kubectl -n shop delete pod report-0 --force"), (["example.com/hold"], "example.com/hold"),
         ]
         for (finalizers, clue) in clues {
-            Case("a pod that does not end holds its node, and what helps is said: \(clue)")
+            PlanCase("a pod that does not end holds its node, and what helps is said: \(clue)")
                 .given(stuck(for: 20, finalizers: finalizers)).obstacle().of(.slowShutdown).on("w-1")
                 .saying("…should have ended 20 min ago…").advising("…\(clue)…")
         }
-        Case("a pod that is still ending holds nobody, and the proof fails once it is late")
+        PlanCase("a pod that is still ending holds nobody, and the proof fails once it is late")
             .given(stuck(for: 2)).takes(inAnyOrder: twoWorkers)
             .then { outcome in
                 let claims = try outcome.situation.verifier(of: outcome.plan)
@@ -260,9 +274,9 @@ private enum Shutdowns {
                     [true]
                 )
             }
-        Case("an old snapshot does not make a pod late")
+        PlanCase("an old snapshot does not make a pod late")
             .given(stuck(for: 100_000, lastReport: "2026-11-23T12:01:00Z")).obstacles([])
-        Case("somebody may answer for a pod that does not end")
+        PlanCase("somebody may answer for a pod that does not end")
             .given(stuck(for: 20)).waiving(.slowShutdown, ["shop/report-0"]).takes(count: 2)
     }
 }

@@ -5,8 +5,8 @@ import Testing
 
 /// The scheduler does not know where an image runs, and puts a pod that asks for nothing anywhere.
 struct ImageTests {
-    @Test(arguments: Cases.of(Architectures.cases, Systems.cases, UnpulledImages.cases))
-    func `a pod goes only where its image can start`(_ example: Case) throws { try example.check() }
+    @Test(arguments: PlanCases.of(ArchitectureCases.cases, OperatingSystemCases.cases, NeverPulledImageCases.cases))
+    func `a pod goes only where its image can start`(_ example: PlanCase) throws { try example.check() }
 
     @Test(arguments: ["kubernetes.io/os", "beta.kubernetes.io/os", "node.platform.os", "attribute:ecs.os-type"])
     func `every orchestrator has its own word for the operating system of a node`(label: String) {
@@ -16,15 +16,17 @@ struct ImageTests {
 }
 
 /// An image may be built for one architecture only, and nobody but its registry knows.
-private enum Architectures {
-    @Cases static var cases: [Case] {
+private enum ArchitectureCases {
+    @PlanCases static var cases: [PlanCase] {
         let key = "kubernetes.io/arch"
-        let mixed = Situation().nodes(["amd-1"]).nodes(["arm-1", "arm-2"], labels: [key: "arm64"])
+        let mixed = TestCluster().nodes(["amd-1"]).nodes(["arm-1", "arm-2"], labels: [key: "arm64"])
             .pod("shop/web-1", on: "amd-1")
-        Case("a workload that can only go to another architecture is named")
+        PlanCase("a workload that can only go to another architecture is named")
             .given(mixed).waves(count: 3).tells(.wrongNode, times: 1).saying("…amd64…")
-        let either = Spec.nodeAffinity(["matchExpressions": [Spec.requirement(key, in: ["amd64", "arm64"])]])
-        Case("nobody is warned where a pod can stay with its own, or where both are known to do")
+        let either = SpecBuilder.nodeAffinity([
+            "matchExpressions": [SpecBuilder.requirement(key, in: ["amd64", "arm64"])]
+        ])
+        PlanCase("nobody is warned where a pod can stay with its own, or where both are known to do")
             .given(
                 mixed.nodes(["amd-2"]),
                 mixed.pod("shop/web-2", on: "arm-1"),
@@ -34,61 +36,67 @@ private enum Architectures {
     }
 }
 
-private enum Systems {
+private enum OperatingSystemCases {
     /// A workload of one pod on a Linux node, beside a node with Windows.
-    static let linux = Situation().nodes(["lin-1"]).nodes(["win-1"], labels: [Label.system: "windows"], cpu: "16")
-        .pod("shop/web", on: "lin-1")
+    static let linux = TestCluster().nodes(["lin-1"]).nodes(
+        ["win-1"],
+        labels: [TestLabels.system: "windows"],
+        cpu: "16"
+    )
+    .pod("shop/web", on: "lin-1")
 
     /// A workload of one pod on a node with Windows Server 2019, beside one with 2022.
-    static func windows(_ own: String = "10.0.17763", beside other: String = "10.0.20348") -> Situation {
-        Situation().nodes(["win-1"], labels: labels(own)).nodes(["win-2"], labels: labels(other))
+    static func windows(_ own: String = "10.0.17763", beside other: String = "10.0.20348") -> TestCluster {
+        TestCluster().nodes(["win-1"], labels: labels(own)).nodes(["win-2"], labels: labels(other))
             .pod("shop/iis", on: "win-1", spec: selecting("windows"))
     }
 
     static func labels(_ build: String) -> [String: String] {
-        [Label.system: "windows", Node.windowsBuildLabel: build]
+        [TestLabels.system: "windows", Node.windowsBuildLabel: build]
     }
-    static func selecting(_ system: JSONValue) -> JSONValue { ["nodeSelector": [Label.system: system]] }
+    static func selecting(_ system: FakeAPIJSONValue) -> FakeAPIJSONValue {
+        ["nodeSelector": [TestLabels.system: system]]
+    }
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         let (stating, choosing) = (
             linux.with("web", "spec.os.name", "linux"), linux.with("web", "spec", adding: selecting("linux"))
         )
-        Case("a pod goes to nodes with the system on which it runs")
+        PlanCase("a pod goes to nodes with the system on which it runs")
             .given(linux, stating).leaving("lin-1").obstacle().of(.pinnedPod).saying("…linux…")
             .given(linux.nodes(["lin-2"], cpu: "1"), stating.nodes(["lin-2"], cpu: "1")).leaving("lin-1")
             .moves(to: ["lin-2"]).redirected(to: "win-1").isRefused()
         let tainted = linux.with("win-1", "spec.taints", [["key": "os", "value": "windows", "effect": "NoSchedule"]])
-        Case("a pod that may start on a wrong node does not wait for its own")
+        PlanCase("a pod that may start on a wrong node does not wait for its own")
             .given(linux).only("lin-1").obstacle().saying("…cannot wait for lin-1…")
             .advising("…kubernetes.io/os=linux…")
             .given(choosing, tainted).only("lin-1").moves(to: ["lin-1"]).never(.wrongNode)
-        Case("a plan warns once of a workload whose pods may start on a wrong node")
+        PlanCase("a plan warns once of a workload whose pods may start on a wrong node")
             .given(linux.nodes(["lin-2"]).pod("shop/web-2", on: "lin-2")).waves(count: 2)
             .tells(.wrongNode, times: 1).saying("…win-1…")
         // The control plane leaves before all other nodes.
-        Case("that warning names the pod that leaves first")
-            .given(linux.nodes(["lin-2"], labels: Label.controlPlane).pod("shop/web-2", on: "lin-2"))
+        PlanCase("that warning names the pod that leaves first")
+            .given(linux.nodes(["lin-2"], labels: TestLabels.controlPlane).pod("shop/web-2", on: "lin-2"))
             .waves([["lin-2"], ["lin-1"]]).tells(.wrongNode).each { $0.pod?.name == "web-2" }
-        Case("a node with Windows is left out of maintenance, and the plan says so")
+        PlanCase("a node with Windows is left out of maintenance, and the plan says so")
             .given(choosing.nodes(["lin-2"])).takes(inAnyOrder: ["lin-1", "lin-2"]).tells(.windowsNode, times: 1)
             .on("win-1").forced(["win-1"]).isRefused(for: .node("win-1", .notChosen, wave: 1))
-        Case("who chooses only nodes with Windows is told that none can take part")
+        PlanCase("who chooses only nodes with Windows is told that none can take part")
             .given(linux).only("win-1").waves([]).tells(.windowsNode).tells(.nothingToDo).saying("…Windows…")
-        Case("a node with Windows can still be drained for good").given(linux).leaving("win-1").takes(["win-1"])
+        PlanCase("a node with Windows can still be drained for good").given(linux).leaving("win-1").takes(["win-1"])
 
         // The last part is the patch.
-        Case("a pod with Windows goes to nodes with the same build of it")
+        PlanCase("a pod with Windows goes to nodes with the same build of it")
             .given(windows()).leaving("win-1").obstacle().of(.pinnedPod).saying("…the Windows build 10.0.17763…")
             .given(windows().nodes(["win-3"], labels: labels("10.0.17763.4946"), cpu: "1")).leaving("win-1")
             .moves(to: ["win-3"]).tells(.wrongNode).advising("…\(Node.windowsBuildLabel)=10.0.17763…")
             .redirected(to: "win-2").isRefused()
         let another = "add another node with the Windows build 10.0.17763"
-        Case("if no other node runs the build of Windows, the fix names the build")
+        PlanCase("if no other node runs the build of Windows, the fix names the build")
             .given(windows().nodes(["lin-1"])).leaving("win-1").obstacle().advising(another)
         // Two pods of one PDB on the node, which lets only one be away as long as the node.
         let pair = windows().pod("shop/iis-2", on: "win-1", spec: selecting("windows"))
-        Case("a selector is no advice for pods that could not wait for their node with it either")
+        PlanCase("a selector is no advice for pods that could not wait for their node with it either")
             .given(pair.budget("shop/iis", ["maxUnavailable": 1])).leaving("win-1")
             .asking { $0.campaign.awaitsUncordon = true }
             .blocks(["win-1", "win-1"]).saying("…cannot wait for win-1…").advising(another)
@@ -98,40 +106,47 @@ private enum Systems {
         ]
         let iis = PodID(namespace: "shop", name: "iis")
         for (own, other, runs) in builds {
-            Case("containers of Windows Server 2022 and later also run on newer hosts: \(own) on \(other)")
+            PlanCase("containers of Windows Server 2022 and later also run on newer hosts: \(own) on \(other)")
                 .given(windows(own, beside: other)).leaving("win-1").moves(to: runs ? ["win-2"] : [])
                 .forced(["win-1"], ["shop/iis": "win-2"])
-                .isRefused(!runs, for: .target(iis, to: "win-2", .images(ImageNeeds(windowsBuild: own)), wave: 1))
+                .isRefused(
+                    !runs,
+                    for: .target(iis, to: "win-2", .images(ImageRequirements(windowsBuild: own)), wave: 1)
+                )
         }
-        Case("a pod that selects a build of Windows goes there")
+        PlanCase("a pod that selects a build of Windows goes there")
             .given(windows().with("iis", "spec.nodeSelector", [Node.windowsBuildLabel: "10.0.20348"]))
             .leaving("win-1").moves(to: ["win-2"])
     }
 }
 
 /// `imagePullPolicy: Never`: only a node that has the image can start the pod.
-private enum UnpulledImages {
+private enum NeverPulledImageCases {
     /// A pod on w-1, which has its image, and another node with these images.
-    static func camera(policy: JSONValue = "Never", listed: String = "cam:1", other: [String] = []) -> Situation {
-        Situation().nodes(["w-1"], status: images([listed])).nodes(["w-2"], status: images(other))
-            .pod("shop/cam", on: "w-1", spec: Spec.main(["image": "cam:1", "imagePullPolicy": policy]))
+    static func camera(
+        policy: FakeAPIJSONValue = "Never",
+        listed: String = "cam:1",
+        other: [String] = []
+    ) -> TestCluster {
+        TestCluster().nodes(["w-1"], status: images([listed])).nodes(["w-2"], status: images(other))
+            .pod("shop/cam", on: "w-1", spec: SpecBuilder.main(["image": "cam:1", "imagePullPolicy": policy]))
     }
 
-    static func images(_ names: [String]) -> JSONValue {
+    static func images(_ names: [String]) -> FakeAPIJSONValue {
         ["images": .array(names.map { ["names": [.string($0)], "sizeBytes": 5] })]
     }
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         let full = "docker.io/library/cam:1"
-        Case("a pod goes where its image is")
+        PlanCase("a pod goes where its image is")
             .given(camera(listed: full)).leaving("w-1").obstacle().of(.pinnedPod).saying("…the image cam:1…")
             .given(camera(listed: full).nodes(["w-3"], status: images([full]))).leaving("w-1").moves(to: ["w-3"])
             .tells(.wrongNode).saying("…w-2…").redirected(to: "w-2").isRefused()
-        Case("a pod does not wait for its node while the scheduler may put it where its image is not")
+        PlanCase("a pod does not wait for its node while the scheduler may put it where its image is not")
             .given(camera()).only("w-1").obstacle().saying("…cannot wait for w-1…")
             .advising("…load the image cam:1 on w-2…")
         let many = (1...50).map { "other:\($0)" }
-        Case("an image counts as there where it can be pulled, or where nobody can tell")
+        PlanCase("an image counts as there where it can be pulled, or where nobody can tell")
             .given(camera(policy: "IfNotPresent"), camera(other: many), camera(listed: "sha256:5", other: ["x:1"]))
             .leaving("w-1").moves(to: ["w-2"]).never(.wrongNode)
     }

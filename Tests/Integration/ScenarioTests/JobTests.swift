@@ -4,8 +4,8 @@ import Simulation
 import Testing
 
 struct JobTests {
-    @Test(arguments: Cases.of(Failures.cases, Work.cases))
-    func `work that has an end is not ended unawares`(_ example: Case) throws { try example.check() }
+    @Test(arguments: PlanCases.of(JobFailureCases.cases, BatchWorkCases.cases))
+    func `work that has an end is not ended unawares`(_ example: PlanCase) throws { try example.check() }
 
     @Test func `work that holds its node is not called a Job, which it may not be`() {
         let headline = FindingHeadline.of(.jobRunning, .obstacle)
@@ -14,29 +14,40 @@ struct JobTests {
 }
 
 /// Jobs that an eviction would end for good, though its pods could run elsewhere.
-private enum Failures {
-    static let isEviction: JSONValue = [["type": "DisruptionTarget", "status": "True"]]
-    static let ignores: JSONValue = ["action": "Ignore", "onPodConditions": isEviction]
+private enum JobFailureCases {
+    static let isEviction: FakeAPIJSONValue = [["type": "DisruptionTarget", "status": "True"]]
+    static let ignores: FakeAPIJSONValue = ["action": "Ignore", "onPodConditions": isEviction]
 
     /// A rule for containers that end with this code, or with any other.
-    static func rule(_ action: JSONValue, _ sign: JSONValue, _ code: JSONValue, of name: JSONValue? = nil) -> JSONValue
-    {
-        var codes: JSONValue = ["operator": sign, "values": [code]]
+    static func rule(
+        _ action: FakeAPIJSONValue,
+        _ sign: FakeAPIJSONValue,
+        _ code: FakeAPIJSONValue,
+        of name: FakeAPIJSONValue? = nil
+    ) -> FakeAPIJSONValue {
+        var codes: FakeAPIJSONValue = ["operator": sign, "values": [code]]
         codes["containerName"] = name
         return ["action": action, "onExitCodes": codes]
     }
 
-    static func policy(_ rules: JSONValue...) -> JSONValue { ["podFailurePolicy": ["rules": .array(rules)]] }
+    static func policy(_ rules: FakeAPIJSONValue...) -> FakeAPIJSONValue {
+        ["podFailurePolicy": ["rules": .array(rules)]]
+    }
 
     /// A Job with one pod on each of the first nodes.
-    static func job(_ spec: JSONValue, status: JSONValue = [:], nodes: Int = 3, pods: Int = 1) -> Situation {
-        let template: JSONValue = ["initContainers": [["name": "setup"]]]
-        return Situation(workers: nodes).controller("Job", "shop/etl", template: template, spec: spec, status: status)
+    static func job(
+        _ spec: FakeAPIJSONValue,
+        status: FakeAPIJSONValue = [:],
+        nodes: Int = 3,
+        pods: Int = 1
+    ) -> TestCluster {
+        let template: FakeAPIJSONValue = ["initContainers": [["name": "setup"]]]
+        return TestCluster(workers: nodes).controller("Job", "shop/etl", template: template, spec: spec, status: status)
             .pods("shop/etl", on: (1...pods).map { "w-\($0)" }, of: "Job", spec: template)
     }
 
     /// What a Job says of failures, how many it has had, and whether an eviction ends it.
-    static let limits: [(spec: JSONValue, failed: JSONValue, ends: Bool)] = [
+    static let limits: [(spec: FakeAPIJSONValue, failed: FakeAPIJSONValue, ends: Bool)] = [
         (["backoffLimit": 0], 0, true), (["backoffLimit": 2], 1, false), (["backoffLimit": 2], 2, true),
         ([:], 5, false), ([:], 6, true),
         // Both limits count; without one for the whole Job there is none.
@@ -65,26 +76,26 @@ private enum Failures {
         (policy(rule("FailJob", "NotIn", 42, of: "main")), 0, true),
     ]
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         for (spec, failed, ends) in limits {
             let situation = job(spec, status: ["failed": failed])
-            Case("an eviction is a failure, unless the Job is waited for: \(spec.text) after \(failed.text)")
+            PlanCase("an eviction is a failure, unless the Job is waited for: \(spec.text) after \(failed.text)")
                 .given(situation).obstacles(only: ends ? [.evictionForbidden] : [])
                 .given(situation).waitingForJobs().obstacles([])
         }
         let indexed = job(["completionMode": "Indexed", "backoffLimitPerIndex": 2])
         let count = "batch.kubernetes.io/job-index-failure-count"
-        Case("an index of a Job bears as many failures as it has left")
+        PlanCase("an index of a Job bears as many failures as it has left")
             .given(indexed, indexed.with("etl-1", "metadata.annotations", [count: "1"])).obstacles([])
             .given(indexed.with("etl-1", "metadata.annotations", [count: "2"])).obstacles([.evictionForbidden])
-        let fragile: JSONValue = ["completionMode": "Indexed", "backoffLimitPerIndex": 0, "maxFailedIndexes": 4]
+        let fragile: FakeAPIJSONValue = ["completionMode": "Indexed", "backoffLimitPerIndex": 0, "maxFailedIndexes": 4]
         for (lost, isEnd) in [("", false), ("1,4-6", true)] {
-            Case("one lost index more may be the end of the whole Job: [\(lost)]")
+            PlanCase("one lost index more may be the end of the whole Job: [\(lost)]")
                 .given(job(fragile, status: ["failedIndexes": .string(lost)])).obstacles([.evictionForbidden])
                 .saying("…the whole Job (maxFailedIndexes 4)…", isEnd)
         }
         for condition in ["SuccessCriteriaMet", "FailureTarget"] {
-            Case("a Job whose end is decided has nothing to lose: \(condition)")
+            PlanCase("a Job whose end is decided has nothing to lose: \(condition)")
                 .given(
                     job(["backoffLimit": 0], status: ["conditions": [["type": .string(condition), "status": "True"]]])
                 )
@@ -92,46 +103,46 @@ private enum Failures {
         }
 
         // By the time of the last waves, most Jobs have ended by themselves.
-        Case("a Job that all evictions of a plan together would end is told, and keeps no node")
+        PlanCase("a Job that all evictions of a plan together would end is told, and keeps no node")
             .given(job(["backoffLimit": 3], status: ["failed": 1], nodes: 5, pods: 4)).takes(count: 5)
             .tells(.evictionForbidden, times: 1).being(.warning).saying("…allows only 2 more failures…")
             .advising("…kubectl -n shop patch job etl -p…")
             .given(job(["backoffLimit": 20], nodes: 5, pods: 4)).never(.evictionForbidden)
         // Without a spare node, the pod that leaves first has to leave again.
-        let repeated: [(spec: JSONValue, warnings: Int)] = [
+        let repeated: [(spec: FakeAPIJSONValue, warnings: Int)] = [
             (["backoffLimit": 3], 0), (["completionMode": "Indexed", "backoffLimitPerIndex": 2], 0),
             (["backoffLimit": 2], 1), (["completionMode": "Indexed", "backoffLimitPerIndex": 1], 1),
         ]
         for (spec, warnings) in repeated {
-            Case("a pod that is evicted twice has failed twice, and so has its index: \(spec.text)")
+            PlanCase("a pod that is evicted twice has failed twice, and so has its index: \(spec.text)")
                 .given(job(spec, nodes: 2, pods: 2)).warns(.evictionForbidden, times: warnings)
         }
         let bearing = job(["backoffLimit": 1], pods: 2)
-        let late: [(situation: Situation, harm: String?)] = [
+        let late: [(situation: TestCluster, harm: String?)] = [
             (job(["backoffLimit": 0], pods: 2), "its Job would end for good"), (bearing, nil),
             (job(policy(rule("FailJob", "NotIn", 42)), pods: 2), "its Job would fail as a whole"),
             (bearing.budget("shop/etl", ["maxUnavailable": 0]), "budget shop/etl (maxUnavailable 0) would refuse that"),
         ]
         for (situation, harm) in late {
-            Case("a plan that waits for a Job tells what comes of it if the Job takes longer: \(harm ?? "nothing")")
+            PlanCase("a plan that waits for a Job tells what comes of it if the Job takes longer: \(harm ?? "nothing")")
                 .given(situation).waitingForJobs().takes(count: 3).warns(.evictionForbidden, times: harm == nil ? 0 : 1)
                 .saying("shop/etl-1: a drain waits 30 min for it to end, then evicts it: \(harm ?? "")…")
         }
         let doomed = job(["backoffLimit": 0], nodes: 2, pods: 2)
-        Case("by a waiver the Job ends, and the plan tells it")
+        PlanCase("by a waiver the Job ends, and the plan tells it")
             .given(doomed, job(["backoffLimit": 2], nodes: 2, pods: 2))
             .waiving(.evictionForbidden, ["shop/etl"], until: "2030-01-01").takes(count: 2).never(.expiredWaiver)
             .warns(.evictionForbidden).finds(times: 0) {
                 $0.rule == .evictionForbidden && !$0.message.isLike("…would end for good…waived until 2030-01-01…")
             }
-        Case("a plan that ends a Job for good is refused")
+        PlanCase("a plan that ends a Job for good is refused")
             .given(job(["backoffLimit": 3], nodes: 2, pods: 2)).shown(on: doomed)
             .isRefused(where: { $0.moveFault == .endsJob(limit: 0) && $0.waveNumber == 1 })
     }
 }
 
 /// Which pods do work that has an end, and which do one piece of it together, so that whatever stops one of them stops all.
-private enum Work {
+private enum BatchWorkCases {
     /// The kind of a pod's controller, its `restartPolicy`, and whether its work has an end.
     static let kinds: [(kind: String, policy: String, isBatch: Bool)] = [
         ("Workflow", "Never", true), ("TaskRun", "OnFailure", true), ("Pod", "Never", true),
@@ -141,15 +152,15 @@ private enum Work {
         ("AutoscalingListener", "Never", false), ("KafkaCluster", "Never", false), ("CouchbaseCluster", "Never", false),
     ]
 
-    static func build(of kind: String?, _ policy: String) -> Situation {
-        Situation(workers: 3).pod("ci/build-1", on: "w-1", of: kind, spec: ["restartPolicy": .string(policy)])
+    static func build(of kind: String?, _ policy: String) -> TestCluster {
+        TestCluster(workers: 3).pod("ci/build-1", on: "w-1", of: kind, spec: ["restartPolicy": .string(policy)])
     }
 
-    static let ends: JSONValue = ["restartPolicy": "Never"]
+    static let ends: FakeAPIJSONValue = ["restartPolicy": "Never"]
 
     /// A launcher with a Job that bears so many failures, and workers without one, on a node each.
-    static func group(limit: JSONValue, top: String = "MPIJob") -> Situation {
-        Situation(workers: 4)
+    static func group(limit: FakeAPIJSONValue, top: String = "MPIJob") -> TestCluster {
+        TestCluster(workers: 4)
             .controller(
                 "Job",
                 "hpc/weather-launcher",
@@ -161,33 +172,33 @@ private enum Work {
             .each(2...3) { $0.pod("hpc/worker-\($1)", on: "w-\($1)", of: "\(top)/weather", app: "w", spec: ends) }
     }
 
-    @Cases static var cases: [Case] {
-        let guarded = Situation(workers: 3).pod("ml/x-1", on: "w-1", of: "Job").budget("ml/x", ["minAvailable": 1])
-        Case("a job that is waited for asks no budget, and one that is never to be moved holds its node")
+    @PlanCases static var cases: [PlanCase] {
+        let guarded = TestCluster(workers: 3).pod("ml/x-1", on: "w-1", of: "Job").budget("ml/x", ["minAvailable": 1])
+        PlanCase("a job that is waited for asks no budget, and one that is never to be moved holds its node")
             .given(guarded).only("w-1").jobs(.evict).obstacles([.impossibleBudget])
             .given(guarded).only("w-1").waitingForJobs().obstacles([])
             .given(guarded).only("w-1").jobs(.never).obstacles([.jobRunning])
         for (kind, policy, isBatch) in kinds {
-            Case("work that has an end holds its node where Jobs are never to be evicted: \(kind), \(policy)")
+            PlanCase("work that has an end holds its node where Jobs are never to be evicted: \(kind), \(policy)")
                 .given(build(of: kind, policy)).only("w-1").jobs(.never).obstacles(isBatch ? [.jobRunning] : [])
                 .given(build(of: kind, policy)).only("w-1").waitingForJobs().takes(["w-1"])
                 .given(build(of: kind, policy)).only("w-1").takes(["w-1"]).obstacles([])
                 .forged { $0.policy.jobs = .never }.isRefused(isBatch, where: { $0.moveFault == .jobStays })
         }
         let (bareBuild, bareServer) = (build(of: nil, "Never"), build(of: nil, "Always"))
-        Case("a build without a controller is to be waited for, not to be put under a Deployment")
+        PlanCase("a build without a controller is to be waited for, not to be put under a Deployment")
             .given(bareBuild).only("w-1").obstacles([.barePod]).advising("plan again once it has ended, or delete it")
             .given(bareBuild).only("w-1").jobs(.never).obstacles([.jobRunning])
             .given(bareServer).only("w-1").obstacles([.barePod])
             .given(bareServer).only("w-1").jobs(.never).obstacles([.barePod])
             .given(bareBuild, bareServer).only("w-1").waitingForJobs().takes([])
 
-        Case("workers are kept where their launcher would end for good")
+        PlanCase("workers are kept where their launcher would end for good")
             .given(group(limit: 0)).blocks(threeWorkers).of(.evictionForbidden).saying("…MPIJob hpc/weather…")
             .given(group(limit: 3)).obstacles([])
-        Case("the runs of a CronJob do not belong together").given(group(limit: 0, top: "CronJob")).blocks(["w-1"])
+        PlanCase("the runs of a CronJob do not belong together").given(group(limit: 0, top: "CronJob")).blocks(["w-1"])
         let weather = WorkloadID(kind: "MPIJob", namespace: "hpc", name: "weather")
-        Case("pods that another pod has started belong to its work")
+        PlanCase("pods that another pod has started belong to its work")
             .given(group(limit: 3).pod("hpc/executor", on: "w-4", of: "Pod/worker-2", app: "x", spec: ends))
             .inCluster { cluster in cluster.pods.count { cluster.workGroup(of: $0) == weather } == 4 }
     }

@@ -4,41 +4,41 @@ import Simulation
 import Testing
 
 struct OperatorTests {
-    @Test(arguments: Cases.of(Longhorn.cases, Rook.cases, KubeVirt.cases))
-    func `a plan goes by what an operator does with its pods`(_ example: Case) throws { try example.check() }
+    @Test(arguments: PlanCases.of(LonghornCases.cases, RookCases.cases, KubeVirtCases.cases))
+    func `a plan goes by what an operator does with its pods`(_ example: PlanCase) throws { try example.check() }
 }
 
 /// What Longhorn keeps on its nodes, and how it lets them go.
-private enum Longhorn {
+private enum LonghornCases {
     /// Three nodes with an instance manager each, which has a budget of its own.
-    static let storage = Situation(workers: 3).driver("driver.longhorn.io", on: threeWorkers).each(threeWorkers) {
+    static let storage = TestCluster(workers: 3).driver("driver.longhorn.io", on: threeWorkers).each(threeWorkers) {
         let id = "longhorn-system/manager-\($1)"
         let labels = ["longhorn.io/component": "instance-manager", "longhorn.io/node": $1]
         return $0.pod(id, on: $1, of: "InstanceManager/\(id.name)", app: "manager", cpu: "480m", labels: labels)
             .budget(id, ["minAvailable": 1], selecting: labels)
     }
 
-    static func database(replicas: Int, locality: JSONValue = "disabled") -> Situation {
-        let attributes: JSONValue = ["numberOfReplicas": "\(replicas)", "dataLocality": locality]
+    static func database(replicas: Int, locality: FakeAPIJSONValue = "disabled") -> TestCluster {
+        let attributes: FakeAPIJSONValue = ["numberOfReplicas": "\(replicas)", "dataLocality": locality]
         return storage.volume("pv", ["csi": ["driver": "driver.longhorn.io", "volumeAttributes": attributes]])
             .claim("db/data", to: "pv", mode: "ReadWriteOnce")
-            .pod("db/pg-0", on: "w-1", of: "StatefulSet", spec: Spec.mounting("data"))
+            .pod("db/pg-0", on: "w-1", of: "StatefulSet", spec: SpecBuilder.mounting("data"))
     }
 
-    @Cases static var cases: [Case] {
-        Case("an instance manager goes with its node, and no other node has to take it")
+    @PlanCases static var cases: [PlanCase] {
+        PlanCase("an instance manager goes with its node, and no other node has to take it")
             .given(storage.pod("shop/web", on: "w-1").pods("shop/big", on: ["w-2", "w-3"], cpu: "3200m"))
             .leaving("w-1").takes(["w-1"]).moves(pods: ["web"])
-        Case("Longhorn is known to make the pod again by which several nodes use a volume")
+        PlanCase("Longhorn is known to make the pod again by which several nodes use a volume")
             .given(storage.pod("longhorn-system/share", on: "w-1", of: "ShareManager/pvc-1", app: "share"))
             .takes(count: 3).never(.unknownController)
-        Case("a volume with one replica may keep its node in service")
+        PlanCase("a volume with one replica may keep its node in service")
             .given(database(replicas: 1)).obstacles([])
             .warns(.operatorBudget, times: 1).saying("…claim db/data was made with 1 replica…")
             .given(database(replicas: 3)).obstacles([]).warns(.operatorBudget, times: 0)
         // With all replicas of a volume on cordoned nodes, Longhorn would lift the PDB of none of them.
         for (replicas, most) in [(1, 1), (2, 1), (3, 2)] {
-            Case("fewer nodes are out at once than a volume has replicas: \(replicas)")
+            PlanCase("fewer nodes are out at once than a volume has replicas: \(replicas)")
                 .given(database(replicas: replicas)).maxOut(3).takes(count: 3)
                 .holds { $0.waves.map(\.nodes.count).max() == most }
                 .forced(threeWorkers)
@@ -52,82 +52,84 @@ private enum Longhorn {
                     outcome.expect("joining", joining, most > 1 ? ["w-2"] : [])
                 }
         }
-        Case("a volume whose only replica lies beside its pod keeps the node in service")
+        PlanCase("a volume whose only replica lies beside its pod keeps the node in service")
             .given(database(replicas: 1, locality: "strict-local")).only("w-1").obstacles([.evictionForbidden])
             .forced(["w-1"], ["db/pg-0": "w-2"]).isRefused(where: \.isUnproven)
     }
 }
 
 /// What Rook keeps on every node with pods of Ceph: a Deployment of one pod each that names its node.
-private enum Rook {
+private enum RookCases {
     /// Three nodes, each with a pod of `app` that may run nowhere else; beside it on `w-1` a pod that may.
-    static func everywhere(_ app: String) -> Situation {
-        Situation(workers: 3).pod("shop/web", on: "w-1").each(threeWorkers) {
-            $0.controller("ReplicaSet", "rook-ceph/\(app)-\($1)", app: app, template: Spec.pinned(to: $1))
+    static func everywhere(_ app: String) -> TestCluster {
+        TestCluster(workers: 3).pod("shop/web", on: "w-1").each(threeWorkers) {
+            $0.controller("ReplicaSet", "rook-ceph/\(app)-\($1)", app: app, template: SpecBuilder.pinned(to: $1))
                 .pod("rook-ceph/\(app)-\($1)-x", on: $1, app: app, pinned: true)
         }
     }
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         for app in ["rook-ceph-exporter", "rook-ceph-crashcollector"] {
-            Case("a helper of Rook goes with its node, and keeps none from being replaced: \(app)")
+            PlanCase("a helper of Rook goes with its node, and keeps none from being replaced: \(app)")
                 .given(everywhere(app)).leaving("w-1").takes(["w-1"]).moves(pods: ["web"])
                 .given(everywhere(app)).takes(count: 3).finds(times: 0) { $0.pod?.namespace == "rook-ceph" }
         }
         // Its data would be gone with the machine.
-        Case("a store that names its node keeps it from being replaced")
+        PlanCase("a store that names its node keeps it from being replaced")
             .given(everywhere("rook-ceph-osd"), everywhere("postgres")).leaving("w-1").takes([]).obstacles([.pinnedPod])
             .forced(["w-1"], ["shop/web": "w-2"]).isRefused(where: { $0.moveFault == .missing(node: "w-1") })
     }
 }
 
 /// KubeVirt migrates a running machine only if two nodes at a time can write to its disks.
-private enum KubeVirt {
+private enum KubeVirtCases {
     /// - Parameter grace: how long it may take to shut down, in seconds.
-    static func machine(_ mode: String, claim: String = "erp-disk", grace: Int = 3600) -> Situation {
-        let disk: JSONValue = ["name": "disk", "persistentVolumeClaim": ["claimName": .string(claim)]]
-        let spec = Spec.grace(grace).and(["volumes": [disk, ["name": "private", "emptyDir": [:]]]])
-        return Situation(workers: 2).launcher("erp", on: "w-1", spec)
+    static func machine(_ mode: String, claim: String = "erp-disk", grace: Int = 3600) -> TestCluster {
+        let disk: FakeAPIJSONValue = ["name": "disk", "persistentVolumeClaim": ["claimName": .string(claim)]]
+        let spec = SpecBuilder.grace(grace).and(["volumes": [disk, ["name": "private", "emptyDir": [:]]]])
+        return TestCluster(workers: 2).launcher("erp", on: "w-1", spec)
             .volume("pv-erp", [:], mode: mode).claim("shop/\(claim)", to: "pv-erp", mode: mode)
     }
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         let (shared, tied) = (machine("ReadWriteMany"), machine("ReadWriteOnce"))
         let away = ["shop/virt-launcher-erp": "w-2"]
-        Case("a machine whose disk only one node can use stays, as its operator denies the eviction")
+        PlanCase("a machine whose disk only one node can use stays, as its operator denies the eviction")
             .given(tied.guarding("erp")).only("w-1").obstacles([.impossibleBudget]).saying("…claim shop/erp-disk…")
             .advising("stop the virtual machine…").forced(["w-1"], away).isRefused(where: \.isOfBudget)
-        Case("its operator moves a machine with shared disks, and the state of its firmware")
+        PlanCase("its operator moves a machine with shared disks, and the state of its firmware")
             .given(
                 shared.guarding("erp"),
                 machine("ReadWriteOnce", claim: "persistent-state-for-erp-x1").guarding("erp")
             )
             .only("w-1").obstacles([]).moves(to: ["w-2"])
-        Case("a machine without a budget moves all the same if its disk is shared")
+        PlanCase("a machine without a budget moves all the same if its disk is shared")
             .given(shared).only("w-1").obstacles([]).never(.unknownController, .emptyDirectory)
             .given(tied).only("w-1").obstacles([.evictionForbidden]).never(.unknownController, .emptyDirectory)
             .forced(["w-1"], away).isRefused()
         for mode in ["ReadWriteOnce", "ReadWriteMany"] {
-            Case("a machine without a budget restarts elsewhere if others have theirs: \(mode)")
+            PlanCase("a machine without a budget restarts elsewhere if others have theirs: \(mode)")
                 .given(machine(mode, grace: 180).launcher("hr", on: "w-2").guarding("hr")).only("w-1").obstacles([])
                 .moves(to: ["w-2"]).tells(.singleReplica).saying("…KubeVirt does not migrate it…")
                 .inCluster { cluster in
                     // Who only asks for room leaves all budgets out.
                     let ground = cluster.withoutBudgets
-                    return ground.pods.first(where: \.isVirtualMachine).map { Caveats(ground).of($0).isEmpty } == true
+                    return ground.pods.first(where: \.isVirtualMachine).map {
+                        EvictionRiskFinder(ground).of($0).isEmpty
+                    } == true
                 }
         }
-        Case("a budget that is left over of a machine that has gone says nothing of the others")
+        PlanCase("a budget that is left over of a machine that has gone says nothing of the others")
             .given(tied.guarding("crm")).only("w-1").obstacles([.evictionForbidden])
             .inCluster { $0.restartingMachines.isEmpty }.forced(["w-1"], away).isRefused()
         // A proof leaves out the pods of other nodes.
-        Case("the budgets of machines on other nodes count where only some nodes are looked at")
+        PlanCase("the budgets of machines on other nodes count where only some nodes are looked at")
             .given(shared.launcher("hr", on: "w-2").guarding("hr"))
             .inCluster { $0.surroundings(of: ["w-1"]).restartingMachines.map(\.name) == ["virt-launcher-erp"] }
-        Case("a machine that is migrated is not said to restart where all budgets are left out")
+        PlanCase("a machine that is migrated is not said to restart where all budgets are left out")
             .given(shared.guarding("erp"))
             .inCluster { $0.restartingMachines.isEmpty && $0.withoutBudgets.restartingMachines.isEmpty }
-        Case("a drain waits for the shutdown of a machine that is not migrated")
+        PlanCase("a drain waits for the shutdown of a machine that is not migrated")
             .given(tied.launcher("hr", on: "w-2").guarding("hr")).only("w-1").obstacles([.slowShutdown])
 
         // Its pod names the node, and belongs to the pod of the machine.
@@ -135,22 +137,22 @@ private enum KubeVirt {
             .pod("shop/hp-volume", on: "w-1", of: "Pod/virt-launcher-erp", app: "disk", pinned: true)
             .with("hp-volume", "metadata.labels", adding: ["kubevirt.io": "hotplug-disk"])
             .with("hp-volume", "spec.tolerations", [["operator": "Exists"]])
-        Case("a disk that was attached to a running machine follows it, and nobody has to see to that")
+        PlanCase("a disk that was attached to a running machine follows it, and nobody has to see to that")
             .given(attached)
             .only("w-1").moves(pods: ["virt-launcher-erp"]).finds(times: 0) { $0.pod?.name == "hp-volume" }
             .given(attached).leaving("w-1").takes(["w-1"])
     }
 }
 
-extension Situation {
+extension TestCluster {
     /// The pod of a virtual machine.
-    fileprivate func launcher(_ machine: String, on node: String, _ spec: JSONValue = [:]) -> Situation {
+    fileprivate func launcher(_ machine: String, on node: String, _ spec: FakeAPIJSONValue = [:]) -> TestCluster {
         let (owner, labels) = ("VirtualMachineInstance/\(machine)", ["kubevirt.io/created-by": machine])
         return pod("shop/virt-launcher-\(machine)", on: node, of: owner, labels: labels, spec: spec)
     }
 
     /// KubeVirt until its 1.6 gives a budget to each machine that it would not just let go.
-    fileprivate func guarding(_ machine: String) -> Situation {
+    fileprivate func guarding(_ machine: String) -> TestCluster {
         budget("shop/\(machine)", ["minAvailable": 1], selecting: ["kubevirt.io/created-by": machine])
     }
 }

@@ -8,17 +8,19 @@ import Testing
 struct OwnCordonTests {
     private static let kim = "kim@bastion"
     private static let waiver = Waiver.ownCordon(of: "w-1", by: kim, expires: Instant(milliseconds: 86_400_000))
-    private static let policy = Policy(waivers: [waiver])
-    private static let campaign = Campaign(purpose: .service, nodeNames: ["w-1"])
-    private static let hold: JSONValue = [Hold.annotation: "1970-01-03T00:00Z month-end run"]
+    private static let policy = MaintenancePolicy(waivers: [waiver])
+    private static let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1"])
+    private static let hold: FakeAPIJSONValue = [MaintenanceHold.annotation: "1970-01-03T00:00Z month-end run"]
 
-    private static func cordoned(by owner: String?) -> Situation {
-        let annotations: JSONValue = JSONValue(owner.map { [Node.cordonOwnerAnnotation: $0] } ?? [String: String]())
-        return Situation(workers: 2).pod("shop/web-1", on: "w-1").with("w-1", "spec.unschedulable", true)
+    private static func cordoned(by owner: String?) -> TestCluster {
+        let annotations: FakeAPIJSONValue = FakeAPIJSONValue(
+            owner.map { [Node.cordonOwnerAnnotation: $0] } ?? [String: String]()
+        )
+        return TestCluster(workers: 2).pod("shop/web-1", on: "w-1").with("w-1", "spec.unschedulable", true)
             .with("w-1", "metadata.annotations", annotations)
     }
 
-    private static let others: [String: Situation] = [
+    private static let others: [String: TestCluster] = [
         "a colleague's cordon": cordoned(by: "lee@bastion"),
         "a cordon by kubectl": cordoned(by: nil),
         "a hold on the node": cordoned(by: kim).with("w-1", "metadata.annotations", adding: hold),
@@ -26,7 +28,7 @@ struct OwnCordonTests {
     ]
 
     /// By the verifier of a run, and by that of `evenkeel verify`.
-    private func verdicts(on plan: Plan, in situation: Situation) throws -> [Bool] {
+    private func verdicts(on plan: Plan, in situation: TestCluster) throws -> [Bool] {
         let cluster = try situation.cluster()
         return [
             PlanVerifier(cluster: cluster, policy: plan.policy, campaign: plan.campaign, run: "run-1"),

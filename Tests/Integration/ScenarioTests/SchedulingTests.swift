@@ -4,158 +4,176 @@ import Simulation
 import Testing
 
 struct SchedulingTests {
-    @Test(arguments: Cases.of(Neighbours.cases, Priorities.cases, RareRules.cases, UnknownFields.cases))
-    func `a pod goes where the scheduler would take it`(_ example: Case) throws { try example.check() }
+    @Test(
+        arguments: PlanCases.of(
+            InterPodRuleCases.cases,
+            PreemptionCases.cases,
+            RareSchedulingRuleCases.cases,
+            UnknownPodFieldCases.cases
+        )
+    )
+    func `a pod goes where the scheduler would take it`(_ example: PlanCase) throws { try example.check() }
 }
 
 /// Rules about other pods.
-private enum Neighbours {
+private enum InterPodRuleCases {
     /// Pods on the nodes of these numbers, spread over zones. The scheduler puts none on a node that somebody has added without one.
-    static func spread(zones: [String?], on places: [Int]) -> Situation {
-        Situation().each(zip(1..., zones)) { $0.nodes(["w-\($1.0)"], labels: $1.1.map { [Label.zone: $0] } ?? [:]) }
-            .workload("shop/web", on: places.map { "w-\($0)" }, spec: Spec.spread("web", over: Label.zone))
+    static func spread(zones: [String?], on places: [Int]) -> TestCluster {
+        TestCluster().each(zip(1..., zones)) {
+            $0.nodes(["w-\($1.0)"], labels: $1.1.map { [TestLabels.zone: $0] } ?? [:])
+        }
+        .workload("shop/web", on: places.map { "w-\($0)" }, spec: SpecBuilder.spread("web", over: TestLabels.zone))
     }
 
     static let region = "topology.kubernetes.io/region"
 
     /// Two pods on `w-1` that must run near one another; `w-2` is in their zone, and `w-3` in their region.
-    static func near(by key: String) -> Situation {
-        Situation().nodes(twoWorkers, labels: [Label.zone: "a", region: "eu"])
-            .nodes(["w-3"], labels: [Label.zone: "b", region: "eu"])
-            .pods("shop/x", on: ["w-1", "w-1"], spec: Spec.beside("x", by: key))
+    static func near(by key: String) -> TestCluster {
+        TestCluster().nodes(twoWorkers, labels: [TestLabels.zone: "a", region: "eu"])
+            .nodes(["w-3"], labels: [TestLabels.zone: "b", region: "eu"])
+            .pods("shop/x", on: ["w-1", "w-1"], spec: SpecBuilder.beside("x", by: key))
     }
 
-    @Cases static var cases: [Case] {
-        Case("no pod that is spread over zones moves to a node without a zone")
+    @PlanCases static var cases: [PlanCase] {
+        PlanCase("no pod that is spread over zones moves to a node without a zone")
             .given(spread(zones: ["a", "b", "c", nil], on: [1, 2, 3])).maxOut(2).takes(count: 4)
             .holds { !$0.moves.map(\.to).contains("w-4") }
-        Case("if all other nodes lack the label, it is named")
+        PlanCase("if all other nodes lack the label, it is named")
             .given(spread(zones: ["a", nil, nil], on: [1])).leaving("w-1").blocks(["w-1"])
-            .saying("…2 nodes without the label \(Label.zone)…")
-            .advising("give the other nodes the label \(Label.zone)")
-        Case("a pod does not wait for a node that lost the label after the pod started")
+            .saying("…2 nodes without the label \(TestLabels.zone)…")
+            .advising("give the other nodes the label \(TestLabels.zone)")
+        PlanCase("a pod does not wait for a node that lost the label after the pod started")
             .given(spread(zones: [nil, nil], on: [1])).only("w-1").takes([])
-            .obstacle(advising: "…give w-1 the label \(Label.zone)…")
+            .obstacle(advising: "…give w-1 the label \(TestLabels.zone)…")
 
-        Case("pods that need one another move within their zone one after another")
-            .given(near(by: Label.zone)).only("w-1").obstacles([]).rounds([2]).moves(to: ["w-2", "w-2"])
+        PlanCase("pods that need one another move within their zone one after another")
+            .given(near(by: TestLabels.zone)).only("w-1").obstacles([]).rounds([2]).moves(to: ["w-2", "w-2"])
             .given(near(by: region)).only("w-1").obstacles([]).rounds([2])
             .holds { $0.moves.count { $0.to != "w-1" } == 2 }
-        Case("pods that need one another on their node cannot leave it one after another")
-            .given(near(by: Label.host).budget("shop/x", ["minAvailable": 1])).only("w-1")
+        PlanCase("pods that need one another on their node cannot leave it one after another")
+            .given(near(by: TestLabels.host).budget("shop/x", ["minAvailable": 1])).only("w-1")
             .waves([]).obstacles(only: [.budgetDeadlock])
 
         // More than two rules keep the pods of an ingress on each node from every other one.
-        let rules = Spec.main(["ports": [["containerPort": 8000, "hostPort": 80]]]).and(Spec.apart(from: "edge"))
-        let edge = Situation(workers: 3).workload("web/edge", on: threeWorkers, spec: rules.and(Spec.spread("edge")))
-        Case("only the rules that keep the pod are named")
+        let rules = SpecBuilder.main(["ports": [["containerPort": 8000, "hostPort": 80]]]).and(
+            SpecBuilder.apart(from: "edge")
+        )
+        let edge = TestCluster(workers: 3).workload(
+            "web/edge",
+            on: threeWorkers,
+            spec: rules.and(SpecBuilder.spread("edge"))
+        )
+        PlanCase("only the rules that keep the pod are named")
             .given(edge).leaving("w-1").obstacles(only: [.podAntiAffinity, .topologySpread, .hostPort])
             .blocks(["w-1", "w-1", "w-1"])
-        Case("a pod that waits for its node is not said to lack room").given(edge).takes(count: 3).never(.noRoom)
+        PlanCase("a pod that waits for its node is not said to lack room").given(edge).takes(count: 3).never(.noRoom)
     }
 }
 
 /// Pods for which the scheduler would rather delete others, and room that it has made so and keeps until the pod starts.
-private enum Priorities {
+private enum PreemptionCases {
     /// Two full nodes, each with a pod of `data/db` and one of `shop/api`, of which one may be away.
-    static func full(_ spec: JSONValue, apiPriority: JSONValue = 0) -> Situation {
-        Situation(workers: 2)
+    static func full(_ spec: FakeAPIJSONValue, apiPriority: FakeAPIJSONValue = 0) -> TestCluster {
+        TestCluster(workers: 2)
             .each(1...2) { $0.pod("data/db-\($1)", on: "w-\($1)", of: "StatefulSet", cpu: "1500m", spec: spec) }
             .pods("shop/api", on: twoWorkers, cpu: "2", spec: ["priority": apiPriority])
             .budget("shop/api", ["minAvailable": 1])
     }
 
     /// `shop/web` on `w-1` asks for 2 cores. `w-2` is empty, and all of its 4 cores are kept for `shop/urgent` of priority 10.
-    static func reserved(against priority: JSONValue) -> Situation {
-        Situation(workers: 2).pod("shop/web", on: "w-1", cpu: "2", spec: ["priority": priority])
+    static func reserved(against priority: FakeAPIJSONValue) -> TestCluster {
+        TestCluster(workers: 2).pod("shop/web", on: "w-1", cpu: "2", spec: ["priority": priority])
             .pod("shop/urgent", on: "", cpu: "4", spec: ["priority": 10])
             .with("urgent", "status", ["phase": "Pending", "nominatedNodeName": "w-2"])
     }
 
-    @Cases static var cases: [Case] {
-        let high: JSONValue = ["priority": 1000]
-        Case("the plan names the pods that the scheduler may delete for one that waits")
+    @PlanCases static var cases: [PlanCase] {
+        let high: FakeAPIJSONValue = ["priority": 1000]
+        PlanCase("the plan names the pods that the scheduler may delete for one that waits")
             .given(full(high)).only("w-1").takes(["w-1"]).tells(.preemption, times: 1).being(.warning)
             .saying("data/db-1 may take the room of ReplicaSet shop/api on w-2 while w-1 is out…")
             .saying("…as few as 0 of 2 pods may be left; the PDB does not prevent that")
-        let (meek, pinned) = (high.and(["preemptionPolicy": "Never"]), high.and(Spec.pinned(to: "w-1")))
-        Case("a pod that can take nobody's room is no danger, nor is one of the same priority")
+        let (meek, pinned) = (high.and(["preemptionPolicy": "Never"]), high.and(SpecBuilder.pinned(to: "w-1")))
+        PlanCase("a pod that can take nobody's room is no danger, nor is one of the same priority")
             .given(full([:]), full(meek), full(pinned), full(high, apiPriority: 1000))
             .only("w-1").takes(["w-1"]).never(.preemption)
 
         for (rank, situation) in [("lower", reserved(against: 0)), ("the same", reserved(against: 10))] {
-            Case("a pod does not get the room that is kept for another one: its rank is \(rank)")
+            PlanCase("a pod does not get the room that is kept for another one: its rank is \(rank)")
                 .given(situation).leaving("w-1").waves([]).obstacles([.noRoom])
                 .saying("…w-2, lacks 2 cores (the scheduler keeps room there for shop/urgent)…")
                 .given(situation.with("urgent", "status.nominatedNodeName", nil)).leaving("w-1")
                 .shown(on: situation).isRefused(onlySaying: "…node w-2 has 0 cpu free…")
         }
-        Case("a pod that ranks higher takes that room, and nothing is kept for a pod that runs by now")
+        PlanCase("a pod that ranks higher takes that room, and nothing is kept for a pod that runs by now")
             .given(reserved(against: 11), reserved(against: 0).nodes(["w-3"]).with("urgent", "spec.nodeName", "w-3"))
             .leaving("w-1").moves(to: ["w-2"])
     }
 }
 
 /// Rules that a pod has beside its selectors.
-private enum RareRules {
-    static func web(_ spec: JSONValue) -> Situation {
-        Situation().nodes(["new", "old"]).pod("shop/web", on: "new", spec: spec)
+private enum RareSchedulingRuleCases {
+    static func web(_ spec: FakeAPIJSONValue) -> TestCluster {
+        TestCluster().nodes(["new", "old"]).pod("shop/web", on: "new", spec: spec)
     }
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         let feature = "RestartAllContainersOnContainerExits"
-        let declared: JSONValue = ["declaredFeatures": [.string(feature)]]
-        let restart: JSONValue = ["action": "RestartAllContainers", "exitCodes": ["operator": "In"]]
-        let needy = web(Spec.main(["restartPolicyRules": [restart]])).with("new", "status", adding: declared)
-        Case("a pod that needs a declared feature does not go back to nodes without it")
+        let declared: FakeAPIJSONValue = ["declaredFeatures": [.string(feature)]]
+        let restart: FakeAPIJSONValue = ["action": "RestartAllContainers", "exitCodes": ["operator": "In"]]
+        let needy = web(SpecBuilder.main(["restartPolicyRules": [restart]])).with("new", "status", adding: declared)
+        PlanCase("a pod that needs a declared feature does not go back to nodes without it")
             .given(needy).leaving("new").obstacles([.pinnedPod]).saying("…\(feature)…")
             .given(needy.nodes(["newer"], status: declared)).leaving("new").moves(to: ["newer"])
-        let load: JSONValue = ["key": "load", "value": "7", "effect": "NoSchedule"]
+        let load: FakeAPIJSONValue = ["key": "load", "value": "7", "effect": "NoSchedule"]
         for (sign, value, waves) in [("Lt", "5", 0), ("Lt", "10", 1), ("Gt", "5", 1), ("Gt", "10", 0), ("Gt", "x", 0)] {
             let toleration = load.and(["operator": .string(sign), "value": .string(value)])
-            Case("a toleration may compare numbers: 7 \(sign) \(value)")
+            PlanCase("a toleration may compare numbers: 7 \(sign) \(value)")
                 .given(web(["tolerations": [toleration]]).with("old", "spec.taints", [load])).leaving("new")
                 .waves(count: waves)
         }
-        Case("another scheduler's pods are planned by the default rules, and it is said")
+        PlanCase("another scheduler's pods are planned by the default rules, and it is said")
             .given(web(["schedulerName": "volcano"])).leaving("new").waves(count: 1)
             .tells(.otherScheduler).being(.warning).saying("…volcano…")
-        Case("nobody is asked to check the scheduler of a provider")
+        PlanCase("nobody is asked to check the scheduler of a provider")
             .given(web(["schedulerName": "gke.io/optimize-utilization-scheduler"])).leaving("new").waves(count: 1)
             .tells(.otherScheduler).being(.note).advising("nothing to do")
 
-        let training = Situation(workers: 3).object("PodGroup", "ai/train", api: "scheduling.k8s.io/v1beta1")
+        let training = TestCluster(workers: 3).object("PodGroup", "ai/train", api: "scheduling.k8s.io/v1beta1")
             .pods("ai/train", on: twoWorkers, of: "Job", spec: ["schedulingGroup": ["podGroupName": "train"]])
-        Case("a group that stops as one is named with its size")
+        PlanCase("a group that stops as one is named with its size")
             .given(training.with("train", "spec.disruptionMode.all", [:])).tells(.podGroup, times: 1)
             .saying("…all 2 pods…")
             .given(training.with("train", "spec.disruptionMode.single", [:])).never(.podGroup)
         let labels = ["leaderworkerset.sigs.k8s.io/name": "llm", "leaderworkerset.sigs.k8s.io/group-index": "0"]
-        let group = Situation(workers: 3).each(zip(["ai/llm-0", "ai/llm-0-1", "ai/llm-0-2"], threeWorkers)) {
+        let group = TestCluster(workers: 3).each(zip(["ai/llm-0", "ai/llm-0-1", "ai/llm-0-2"], threeWorkers)) {
             $0.pod($1.0, on: $1.1, of: "StatefulSet", app: "llm", labels: labels)
         }
-        Case("a leader and its workers are one group, in whatever stateful sets they are")
+        PlanCase("a leader and its workers are one group, in whatever stateful sets they are")
             .given(group).tells(.podGroup, times: 1).saying("…group ai/llm-0: if it is evicted, all 3 pods…")
     }
 }
 
 /// Tomorrow's Kubernetes makes us careful, not wrong.
-private enum UnknownFields {
+private enum UnknownPodFieldCases {
     /// What the finding calls it and a waiver names, and members of the pod's spec.
-    static let novelties: [(name: String, spec: JSONValue)] = [
+    static let novelties: [(name: String, spec: FakeAPIJSONValue)] = [
         ("placementHints", ["placementHints": ["near": "gpu"]]),
-        ("containers.bandwidth", Spec.main(["bandwidth": "1G"])),
+        ("containers.bandwidth", SpecBuilder.main(["bandwidth": "1G"])),
         ("containers.bandwidth", ["initContainers": [["name": "a", "bandwidth": "1G"]]]),
-        ("resources.shares", Spec.main(["resources": ["shares": ["cpu": 3]]])),
+        ("resources.shares", SpecBuilder.main(["resources": ["shares": ["cpu": 3]]])),
         ("resources.shares", ["resources": ["shares": ["cpu": 3]]]),
         ("volumes.tapeDrive", ["volumes": [["name": "t", "tapeDrive": ["slot": 1]]]]),
         ("affinity.rackAffinity", ["affinity": ["rackAffinity": ["rack": "r1"]]]),
         ("affinity.\(always)", ["affinity": ["nodeAffinity": [always: ["x": 1]]]]),
         (
             "affinity.maxDistance",
-            ["affinity": ["podAffinity": [Spec.required: [["topologyKey": "zone", "maxDistance": 2]]]]]
+            ["affinity": ["podAffinity": [SpecBuilder.required: [["topologyKey": "zone", "maxDistance": 2]]]]]
         ),
-        ("affinity.operator.Like", Spec.nodeAffinity(["matchExpressions": [["key": "zone", "operator": "Like"]]])),
+        (
+            "affinity.operator.Like",
+            SpecBuilder.nodeAffinity(["matchExpressions": [["key": "zone", "operator": "Like"]]])
+        ),
         (
             "topologySpreadConstraints.weight",
             ["topologySpreadConstraints": [["maxSkew": 1, "topologyKey": "zone", "weight": 2]]]
@@ -166,7 +184,7 @@ private enum UnknownFields {
 
     static let always = "requiredDuringSchedulingRequiredDuringExecution"
 
-    static let container: JSONValue = [
+    static let container: FakeAPIJSONValue = [
         "name": "main", "image": "x", "command": ["a"], "args": ["b"], "workingDir": "/", "ports": [["name": "p"]],
         "envFrom": [["prefix": "x"]], "env": [["name": "A"]], "resizePolicy": [["resourceName": "cpu"]],
         "volumeMounts": [["name": "v"]], "volumeDevices": [["name": "v"]], "livenessProbe": ["periodSeconds": 1],
@@ -176,7 +194,7 @@ private enum UnknownFields {
         "restartPolicy": "Always", "restartPolicyRules": [["action": "Restart"]],
     ]
 
-    static let known: JSONValue = [
+    static let known: FakeAPIJSONValue = [
         "containers": [container], "initContainers": [container], "ephemeralContainers": [container],
         "restartPolicy": "Always", "terminationGracePeriodSeconds": 30, "activeDeadlineSeconds": 9,
         "dnsPolicy": "Default", "serviceAccountName": "a", "serviceAccount": "a",
@@ -196,26 +214,26 @@ private enum UnknownFields {
         "volumes": [["name": "v", "hostPath": ["path": "/x"]], ["name": "i", "image": ["reference": "x"]]],
     ]
 
-    static func web(_ spec: JSONValue) -> Situation {
-        Situation().each(threeWorkers) { $0.nodes([$1], labels: ["zone": $1]) }
+    static func web(_ spec: FakeAPIJSONValue) -> TestCluster {
+        TestCluster().each(threeWorkers) { $0.nodes([$1], labels: ["zone": $1]) }
             .pod("shop/web", on: "w-1", spec: spec).pod("shop/api", on: "w-2")
     }
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         let pod = PodID(namespace: "shop", name: "web")
         for (name, spec) in novelties {
-            Case("no pod with a field that we do not know is called proven: \(spec.text)")
+            PlanCase("no pod with a field that we do not know is called proven: \(spec.text)")
                 .given(web(spec)).takes(inAnyOrder: ["w-2", "w-3"])
                 .tells(.unknownField).being(.obstacle).on("w-1").saying("…the field \(name) …")
                 .forced(["w-1"], ["shop/web": "w-3"])
                 .isRefused(for: .move(pod, .unproven(.unknownField(name)), wave: 1))
         }
         let two = web(["placementHints": ["near": "gpu"]]).pod("shop/more", on: "w-2", spec: ["placementHints": [1]])
-        Case("somebody may answer for a field, wherever it is used")
+        PlanCase("somebody may answer for a field, wherever it is used")
             .given(two).blocks(twoWorkers).saying("…2 pods in all…")
             .given(two).waiving(.unknownField, ["placementHints"]).takes(count: 3)
-        Case("a field without a value is not used")
+        PlanCase("a field without a value is not used")
             .given(web(["novel": .null, "texts": [], "more": [:], "word": ""])).obstacles([])
-        Case("every field of Kubernetes today is known").given(web(known)).obstacles([])
+        PlanCase("every field of Kubernetes today is known").given(web(known)).obstacles([])
     }
 }

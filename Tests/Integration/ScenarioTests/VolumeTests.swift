@@ -4,39 +4,44 @@ import Simulation
 import Testing
 
 struct VolumeTests {
-    @Test(arguments: Cases.of(Attachments.cases, SharedDisks.cases, NewVolumes.cases))
-    func `a pod goes only where its volumes can follow`(_ example: Case) throws { try example.check() }
+    @Test(arguments: PlanCases.of(VolumeAttachmentCases.cases, SharedDiskCases.cases, VolumeProvisioningCases.cases))
+    func `a pod goes only where its volumes can follow`(_ example: PlanCase) throws { try example.check() }
 
-    @Test(arguments: DataAtRisk.cases)
-    func `no data is left behind unawares`(_ example: Case) throws { try example.check() }
+    @Test(arguments: DataLossCases.cases)
+    func `no data is left behind unawares`(_ example: PlanCase) throws { try example.check() }
 }
 
 private let csi = "disk.csi.example"
 
 /// Three nodes that attach `limit` volumes of the driver each.
-private func attaching(_ limit: JSONValue?, by driver: String = csi) -> Situation {
-    Situation(workers: 3).driver(driver, on: threeWorkers, limit.map { ["allocatable": ["count": $0]] } ?? [:])
+private func attaching(_ limit: FakeAPIJSONValue?, by driver: String = csi) -> TestCluster {
+    TestCluster(workers: 3).driver(driver, on: threeWorkers, limit.map { ["allocatable": ["count": $0]] } ?? [:])
 }
 
-extension Situation {
+extension TestCluster {
     /// A pod on each of the nodes, `db/pg0` and so on, with a volume of its own, or all with the first one's.
     fileprivate func databases(
         on nodes: [String],
-        _ source: JSONValue = Spec.disk(of: csi),
+        _ source: FakeAPIJSONValue = SpecBuilder.disk(of: csi),
         mode: String = "ReadWriteOnce",
         sharing: Bool = false
-    ) -> Situation {
+    ) -> TestCluster {
         each(0..<(sharing ? 1 : nodes.count)) {
             $0.volume("pv-\($1)", source, mode: mode).claim("db/claim-\($1)", to: "pv-\($1)", mode: mode)
         }
         .each(zip(0..., nodes)) {
-            $0.pod("db/pg\($1.0)", on: $1.1, of: "StatefulSet", spec: Spec.mounting("claim-\(sharing ? 0 : $1.0)"))
+            $0.pod(
+                "db/pg\($1.0)",
+                on: $1.1,
+                of: "StatefulSet",
+                spec: SpecBuilder.mounting("claim-\(sharing ? 0 : $1.0)")
+            )
         }
     }
 }
 
 /// How many volumes of a driver a node attaches at most, and which it can reach.
-private enum Attachments {
+private enum VolumeAttachmentCases {
     /// Kubernetes' own former plugins, with the fields that name a disk, and who attaches these disks today.
     static let formerPlugins: [(field: String, disk: String, driver: String)] = [
         ("awsElasticBlockStore", "volumeID", "ebs.csi.aws.com"),
@@ -45,31 +50,31 @@ private enum Attachments {
         ("vsphereVolume", "volumePath", "csi.vsphere.vmware.com"),
     ]
 
-    @Cases static var cases: [Case] {
-        Case("pods go where their volumes can be attached, and nowhere else")
+    @PlanCases static var cases: [PlanCase] {
+        PlanCase("pods go where their volumes can be attached, and nowhere else")
             .given(attaching(2).databases(on: ["w-1", "w-1", "w-2", "w-3"])).leaving("w-1").moves(to: ["w-2", "w-3"])
             .redirected(to: "w-2").isRefused(at: "w-2", .volumeLimit(driver: csi, volumes: 3, limit: 2))
-        Case("where too few can be attached, the driver and its limit are named")
+        PlanCase("where too few can be attached, the driver and its limit are named")
             .given(attaching(2).databases(on: ["w-1", "w-1", "w-2", "w-3", "w-3"])).canLeave(false)
             .obstacle().saying("…2 volumes of \(csi)…").saying("…attaches at most 2…")
-        let former: JSONValue = ["awsElasticBlockStore": ["volumeID": "vol-1"]]
-        Case("a volume of Kubernetes' own former plugin counts for the driver that attaches it")
+        let former: FakeAPIJSONValue = ["awsElasticBlockStore": ["volumeID": "vol-1"]]
+        PlanCase("a volume of Kubernetes' own former plugin counts for the driver that attaches it")
             .given(attaching(1, by: "ebs.csi.aws.com").databases(on: threeWorkers, former))
             .leaving("w-1").obstacle().saying("…ebs.csi.aws.com…")
         for (field, disk, driver) in formerPlugins {
             let named = attaching(1, by: driver).each(zip(["a", "b", "c"], threeWorkers)) {
                 $0.pod("db/\($1.0)", on: $1.1, spec: ["volumes": [["name": "data", field: [disk: "disk-\($1.0)"]]]])
             }
-            let fault = BrokenClaim.TargetFault.volumeLimit(driver: driver, volumes: 2, limit: 1)
-            let claim = BrokenClaim.target(PodID(namespace: "db", name: "a"), to: "w-2", fault, wave: 1)
-            Case("a disk that a pod names without a claim counts, too: \(field)")
+            let fault = PlanViolation.DestinationNodeViolation.volumeLimit(driver: driver, volumes: 2, limit: 1)
+            let claim = PlanViolation.target(PodID(namespace: "db", name: "a"), to: "w-2", fault, wave: 1)
+            PlanCase("a disk that a pod names without a claim counts, too: \(field)")
                 .given(named).canLeave(false).obstacle().saying("…1 volume of \(driver)…")
                 .forced(["w-1"], ["db/a": "w-2"]).claims { $0 == [claim] }
         }
-        Case("a volume counts once, however many pods of a node use it")
+        PlanCase("a volume counts once, however many pods of a node use it")
             .given(attaching(1).databases(on: ["w-1", "w-1"], sharing: true)).leaving("w-1")
             .holds { Set($0.moves.map(\.to)).count == 1 }
-        Case("a driver without a limit, and volumes of other drivers, do not count")
+        PlanCase("a driver without a limit, and volumes of other drivers, do not count")
             .given(
                 attaching(nil).databases(on: threeWorkers),
                 attaching(1, by: "other.example").databases(on: threeWorkers)
@@ -82,63 +87,73 @@ private enum Attachments {
                 "block",
                 ["provisioner": .string(csi), "volumeBindingMode": "WaitForFirstConsumer"]
             )
-        Case("a claim that waits for its pod is attached by its class's driver").given(waiting).leaving("w-1")
+        PlanCase("a claim that waits for its pod is attached by its class's driver").given(waiting).leaving("w-1")
             .obstacles([.noRoom])
         let single = attaching(nil).databases(on: ["w-1"])
-        Case("a pod waits for its node where the driver of its volume has registered on no other")
+        PlanCase("a pod waits for its node where the driver of its volume has registered on no other")
             .given(single.with("w-2", "spec.drivers", []).with("w-3", "spec.drivers", [])).only("w-1").moves(to: ["w-1"]
             )
             .tells(.volume).saying("…has registered on none of them…")
             .redirected(to: "w-2").isRefused(at: "w-2", .volumeLimit(driver: csi, volumes: 1, limit: 0))
-        let local = single.with("pv-0", "spec", adding: Spec.reached(from: ["w-1"]))
-        Case("a volume that was made for one pod alone ties nobody to its place")
+        let local = single.with("pv-0", "spec", adding: SpecBuilder.reached(from: ["w-1"]))
+        PlanCase("a volume that was made for one pod alone ties nobody to its place")
             .given(local).canLeave(false)
-            .given(local.with("claim-0", "metadata", adding: Spec.owned(by: "Pod/pg0"))).leaving("w-1").moves(pods: [
-                "pg0"
-            ])
+            .given(local.with("claim-0", "metadata", adding: SpecBuilder.owned(by: "Pod/pg0"))).leaving("w-1").moves(
+                pods: [
+                    "pg0"
+                ])
 
         // The only node of its zone has a search server with a disk there, and a pod that minds nobody.
-        let search = Situation()
-            .each(zip(threeWorkers, ["a", "b", "c"])) { $0.nodes([$1.0], labels: [Label.zone: $1.1]) }
+        let search = TestCluster()
+            .each(zip(threeWorkers, ["a", "b", "c"])) { $0.nodes([$1.0], labels: [TestLabels.zone: $1.1]) }
             .pod("ci/runner-0", on: "w-3", of: "StatefulSet")
-            .pods("log/es", on: threeWorkers, of: "StatefulSet", spec: Spec.apart(from: "es", by: Label.zone))
-            .with("es-2", "spec", adding: Spec.mounting("data"))
-            .volume("disk", Spec.reached(from: ["c"], by: Label.zone)).claim("log/data", to: "disk")
-        Case("an obstacle of anti-affinity names the pod that has the rule")
+            .pods(
+                "log/es",
+                on: threeWorkers,
+                of: "StatefulSet",
+                spec: SpecBuilder.apart(from: "es", by: TestLabels.zone)
+            )
+            .with("es-2", "spec", adding: SpecBuilder.mounting("data"))
+            .volume("disk", SpecBuilder.reached(from: ["c"], by: TestLabels.zone)).claim("log/data", to: "disk")
+        PlanCase("an obstacle of anti-affinity names the pod that has the rule")
             .given(search).leaving("w-3").obstacles(only: [.volume, .podAntiAffinity])
             .each { $0.pod?.description == "log/es-2" }
     }
 }
 
 /// Disks that several pods use.
-private enum SharedDisks {
+private enum SharedDiskCases {
     /// A website and its regular jobs on the first of these nodes, which write to one disk.
-    static func site(nodes: Int = 3, mode: String = "ReadWriteOnce", jobs: JSONValue = [:]) -> Situation {
-        Situation(workers: nodes).volume("disk", mode: mode).claim("shop/files", to: "disk", mode: mode)
-            .pod("shop/web-1", on: "w-1", spec: Spec.mounting("files"))
-            .pod("shop/jobs-1", on: "w-1", spec: Spec.mounting("files").and(jobs))
+    static func site(nodes: Int = 3, mode: String = "ReadWriteOnce", jobs: FakeAPIJSONValue = [:]) -> TestCluster {
+        TestCluster(workers: nodes).volume("disk", mode: mode).claim("shop/files", to: "disk", mode: mode)
+            .pod("shop/web-1", on: "w-1", spec: SpecBuilder.mounting("files"))
+            .pod("shop/jobs-1", on: "w-1", spec: SpecBuilder.mounting("files").and(jobs))
     }
 
-    static let san: JSONValue = ["targetPortal": "10.0.0.9:3260", "iqn": "iqn.2026-01.example:san", "lun": 0]
+    static let san: FakeAPIJSONValue = ["targetPortal": "10.0.0.9:3260", "iqn": "iqn.2026-01.example:san", "lun": 0]
 
     /// Disks that pods name themselves: the scheduler gives most of them to one pod of a node at a time.
-    static let named: [(kind: String, disk: JSONValue, maySharePlace: Bool)] = [
+    static let named: [(kind: String, disk: FakeAPIJSONValue, maySharePlace: Bool)] = [
         ("iscsi", san, false), ("iscsi", san.and(["readOnly": true]), true),
         ("rbd", ["monitors": ["10.0.0.9"], "pool": "kube", "image": "disk"], false),
         ("awsElasticBlockStore", ["volumeID": "vol-1", "readOnly": true], false),
         ("gcePersistentDisk", ["pdName": "disk", "readOnly": true], true),
     ]
 
-    @Cases static var cases: [Case] {
-        Case("pods that share a disk are named if the scheduler may part them, whatever other pods they seek")
-            .given(site(), site(jobs: Spec.beside("jobs"))).only("w-1").tells(.wrongNode, times: 1)
+    @PlanCases static var cases: [PlanCase] {
+        PlanCase("pods that share a disk are named if the scheduler may part them, whatever other pods they seek")
+            .given(site(), site(jobs: SpecBuilder.beside("jobs"))).only("w-1").tells(.wrongNode, times: 1)
             .saying("…share the volume of shop/files…").advising("…podAffinity…")
-        Case("nobody is warned where they stay together, or need not")
-            .given(site(jobs: Spec.beside("web")), site(nodes: 2), site(mode: "ReadWriteMany")).only("w-1")
+        PlanCase("nobody is warned where they stay together, or need not")
+            .given(site(jobs: SpecBuilder.beside("web")), site(nodes: 2), site(mode: "ReadWriteMany")).only("w-1")
             .never(.wrongNode)
         for (driver, isListed) in [(csi, false), ("nfs.csi.k8s.io", true)] {
-            let apart = attaching(nil, by: driver).databases(on: threeWorkers, Spec.disk(of: driver), sharing: true)
-            Case("whether a volume for one node binds its pods, its driver says, or else a list: \(driver)")
+            let apart = attaching(nil, by: driver).databases(
+                on: threeWorkers,
+                SpecBuilder.disk(of: driver),
+                sharing: true
+            )
+            PlanCase("whether a volume for one node binds its pods, its driver says, or else a list: \(driver)")
                 .given(apart).canLeave(isListed)
                 .given(apart.object("CSIDriver", driver, ["spec": ["attachRequired": .bool(isListed)]]))
                 .canLeave(!isListed)
@@ -146,18 +161,18 @@ private enum SharedDisks {
         // The volume stays on the node as long as one of its pods does, and the budget keeps the second until the first is back.
         let pair = attaching(nil).databases(on: ["w-1", "w-1"], sharing: true)
         let both = ["db/pg0": "w-2", "db/pg1": "w-2"]
-        Case("pods that share a volume leave together or not at all")
+        PlanCase("pods that share a volume leave together or not at all")
             .given(pair.budget("db/all", ["maxUnavailable": 1, "selector": [:]])).only("w-1").waves([])
             .obstacles([.budgetDeadlock]).forced(["w-1"], both, rounds: 2).isRefused()
             .given(pair.budget("db/all", ["maxUnavailable": 2, "selector": [:]])).only("w-1").waves(count: 1)
             .obstacles([]).forced(["w-1"], both).isRefused(false)
         // Only w-3 is free while both are out.
         for (kind, disk, maySharePlace) in named {
-            let two = Situation(workers: 3).each(zip(["db/one", "db/two"], twoWorkers)) {
+            let two = TestCluster(workers: 3).each(zip(["db/one", "db/two"], twoWorkers)) {
                 $0.controller("ReplicaSet", $1.0)
                     .pods($1.0, on: [$1.1], spec: ["volumes": [["name": "disk", kind: disk]]])
             }
-            Case("two pods with one disk share a node only where the scheduler lets them: \(kind) \(disk.text)")
+            PlanCase("two pods with one disk share a node only where the scheduler lets them: \(kind) \(disk.text)")
                 .given(two).only("w-1", "w-2").maxOut(2).holds { ($0.waves.count == 1) == maySharePlace }
                 .forced(twoWorkers, ["db/one-1": "w-3", "db/two-1": "w-3"])
                 .isRefused(
@@ -169,84 +184,86 @@ private enum SharedDisks {
 }
 
 /// Volumes that are still to be made: only where their StorageClass lets them be, and their driver reports room.
-private enum NewVolumes {
+private enum VolumeProvisioningCases {
     /// Zone a has one node, and on it a pod whose next volume has still to be made.
-    static func zonal(_ zones: [String], isEphemeral: Bool) -> Situation {
-        let topology: JSONValue = ["matchLabelExpressions": [["key": .string(Label.zone), "values": Spec.list(zones)]]]
-        let nodes = Situation().nodes(["a-1"], labels: [Label.zone: "a"])
-            .nodes(["b-1", "b-2"], labels: [Label.zone: "b"])
+    static func zonal(_ zones: [String], isEphemeral: Bool) -> TestCluster {
+        let topology: FakeAPIJSONValue = [
+            "matchLabelExpressions": [["key": .string(TestLabels.zone), "values": SpecBuilder.list(zones)]]
+        ]
+        let nodes = TestCluster().nodes(["a-1"], labels: [TestLabels.zone: "a"])
+            .nodes(["b-1", "b-2"], labels: [TestLabels.zone: "b"])
             .object(
                 "StorageClass",
                 "fast",
                 ["volumeBindingMode": "WaitForFirstConsumer", "allowedTopologies": [topology]]
             )
         if isEphemeral { return nodes.scratching("sort-0", on: "a-1", class: "fast", source: [:]) }
-        let claim: JSONValue = ["spec": ["storageClassName": "fast"], "status": ["phase": "Pending"]]
-        return nodes.pod("shop/sort-0", on: "a-1", spec: Spec.mounting("data"))
+        let claim: FakeAPIJSONValue = ["spec": ["storageClassName": "fast"], "status": ["phase": "Pending"]]
+        return nodes.pod("shop/sort-0", on: "a-1", spec: SpecBuilder.mounting("data"))
             .object("PersistentVolumeClaim", "shop/data", claim)
     }
 
     /// Nodes with that much free, in GiB, and on some of them pods `a`, `b`, `c` with a new volume of 100 GiB, which is not among that.
-    static func lvm(free: [Int], podsOn nodes: [String] = ["w-1"]) -> Situation {
-        Situation().object("CSIDriver", "topolvm.io", ["spec": ["storageCapacity": true]])
+    static func lvm(free: [Int], podsOn nodes: [String] = ["w-1"]) -> TestCluster {
+        TestCluster().object("CSIDriver", "topolvm.io", ["spec": ["storageCapacity": true]])
             .object("StorageClass", "lvm", ["provisioner": "topolvm.io", "volumeBindingMode": "WaitForFirstConsumer"])
             .each(zip(1..., free)) { situation, node in
                 let (name, labels) = ("w-\(node.0)", ["topology.topolvm.io/node": "w-\(node.0)"])
                 return situation.nodes([name], labels: labels)
-                    .pool(name, node.1, for: ["matchLabels": JSONValue(labels)])
+                    .pool(name, node.1, for: ["matchLabels": FakeAPIJSONValue(labels)])
             }
             .each(zip(["a", "b", "c"], nodes)) {
-                $0.scratching($1.0, on: $1.1, class: "lvm", source: Spec.disk(of: "topolvm.io"))
+                $0.scratching($1.0, on: $1.1, class: "lvm", source: SpecBuilder.disk(of: "topolvm.io"))
             }
     }
 
-    @Cases static var cases: [Case] {
-        Case("a pod stays where its next volume may be made")
+    @PlanCases static var cases: [PlanCase] {
+        PlanCase("a pod stays where its next volume may be made")
             .given(zonal(["a"], isEphemeral: true), zonal(["a"], isEphemeral: false)).only("a-1").moves(to: ["a-1"])
             .tells(.volume).saying("…StorageClass…").redirected(to: "b-1").isRefused()
             .given(zonal(["a", "b"], isEphemeral: true), zonal(["a", "b"], isEphemeral: false)).only("a-1")
             .holds { $0.moves.first?.to.first == "b" }
 
         let room = "storage of topolvm.io (class lvm)"
-        Case("a new volume goes where its driver has enough room, and nowhere else")
+        PlanCase("a new volume goes where its driver has enough room, and nowhere else")
             .given(lvm(free: [5, 20, 120])).leaving("w-1").moves(to: ["w-3"]).redirected(to: "w-2")
             .claims { claims in
                 guard case .room("w-2", let shortage, wave: 1)? = claims.first, claims.count == 1 else { return false }
                 return (shortage.resource, shortage.wanted, shortage.free) == (room, 100 << 30, 20 << 30)
             }
-        Case("where no node has the room, driver and size are named")
+        PlanCase("where no node has the room, driver and size are named")
             .given(lvm(free: [5, 20, 20])).canLeave(false).obstacles([.noRoom])
             .saying("…asks for 100 GiB of \(room)…lacks 80 GiB…")
-        Case("new volumes add up")
+        PlanCase("new volumes add up")
             .given(lvm(free: [0, 150, 150], podsOn: ["w-1", "w-1"])).leaving("w-1").moves(to: ["w-2", "w-3"])
             .given(lvm(free: [0, 150, 20], podsOn: ["w-1", "w-1"])).canLeave(false)
-        Case("what a pod leaves is free for the next one")
+        PlanCase("what a pod leaves is free for the next one")
             .given(lvm(free: [20, 20, 20, 120], podsOn: threeWorkers)).only("w-1", "w-2", "w-3").takes(count: 3)
             .holds { $0.moves.allSatisfy { $0.to != $0.from } }
-        Case("a pool of all nodes takes back what a pod leaves")
+        PlanCase("a pool of all nodes takes back what a pod leaves")
             .given(lvm(free: [0, 0, 0])).canLeave(false).given(lvm(free: [0, 0, 0]).pool("all", 20, for: [:]))
             .canLeave()
         let full = lvm(free: [0, 0])
-        Case("a pool for no node, and one of another class, is of no use")
+        PlanCase("a pool for no node, and one of another class, is of no use")
             .given(
                 full,
                 full.pool("none", 500, for: .null).pool("other", 500, for: [:])
                     .with("pool-other", "storageClassName", "ssd")
             )
             .canLeave(false)
-        Case("no volume is larger than its driver makes them")
+        PlanCase("no volume is larger than its driver makes them")
             .given(lvm(free: [0, 500])).canLeave()
             .given(lvm(free: [0, 500]).with("pool-w-2", "maximumVolumeSize", "50Gi")).canLeave(false)
-        Case("room is no matter for a volume that is there, or whose driver reports none")
+        PlanCase("room is no matter for a volume that is there, or whose driver reports none")
             .given(full.with("a-scratch", "metadata.ownerReferences", nil)).canLeave()
             .given(full.with("topolvm.io", "spec.storageCapacity", false), full.without("CSIStorageCapacity"))
             .canLeave()
     }
 }
 
-extension Situation {
-    fileprivate func pool(_ name: String, _ free: Int, for nodes: JSONValue) -> Situation {
-        let fields: JSONValue = ["storageClassName": "lvm", "capacity": "\(free)Gi", "nodeTopology": nodes]
+extension TestCluster {
+    fileprivate func pool(_ name: String, _ free: Int, for nodes: FakeAPIJSONValue) -> TestCluster {
+        let fields: FakeAPIJSONValue = ["storageClassName": "lvm", "capacity": "\(free)Gi", "nodeTopology": nodes]
         return object("CSIStorageCapacity", "topolvm/pool-\(name)", fields)
     }
 
@@ -254,40 +271,40 @@ extension Situation {
     fileprivate func scratching(
         _ name: String,
         on node: String,
-        class storage: JSONValue,
-        source: JSONValue
-    ) -> Situation {
-        let volume: JSONValue = [
+        class storage: FakeAPIJSONValue,
+        source: FakeAPIJSONValue
+    ) -> TestCluster {
+        let volume: FakeAPIJSONValue = [
             "name": "scratch", "ephemeral": ["volumeClaimTemplate": ["spec": ["storageClassName": storage]]],
         ]
-        let (claim, size) = ("\(name)-scratch", JSONValue(["storage": "100Gi"]))
+        let (claim, size) = ("\(name)-scratch", FakeAPIJSONValue(["storage": "100Gi"]))
         return pod("shop/\(name)", on: node, spec: ["volumes": [volume]]).volume("pv-\(name)", source, mode: nil)
             .claim("shop/\(claim)", to: "pv-\(name)", mode: "ReadWriteOnce")
             .with(claim, "spec", adding: ["storageClassName": storage, "resources": ["requests": size]])
-            .with(claim, "metadata", adding: Spec.owned(by: "Pod/\(name)"))
+            .with(claim, "metadata", adding: SpecBuilder.owned(by: "Pod/\(name)"))
     }
 }
 
 /// What is in an emptyDir ends with its pod, what is in a folder of the node stays there, and what is deleted lasts only while used.
-private enum DataAtRisk {
+private enum DataLossCases {
     /// Two nodes, and a workload of one pod of which each container mounts a volume of this source at one of these places.
     static func mounting(
-        _ source: JSONValue,
+        _ source: FakeAPIJSONValue,
         at places: [String],
         readOnly: Bool = false,
         of kind: String = "ReplicationController"
-    ) -> Situation {
-        let containers = places.map { place -> JSONValue in
+    ) -> TestCluster {
+        let containers = places.map { place -> FakeAPIJSONValue in
             [
                 "name": "main",
                 "volumeMounts": [["name": "data", "mountPath": .string(place), "readOnly": .bool(readOnly)]],
             ]
         }
-        let spec: JSONValue = ["containers": .array(containers), "volumes": [source.and(["name": "data"])]]
-        return Situation(workers: 2).workload("shop/db", on: ["w-1"], of: kind, spec: spec)
+        let spec: FakeAPIJSONValue = ["containers": .array(containers), "volumes": [source.and(["name": "data"])]]
+        return TestCluster(workers: 2).workload("shop/db", on: ["w-1"], of: kind, spec: spec)
     }
 
-    static func folder(_ path: String, _ type: String, at place: String = "/var/lib/mysql") -> Situation {
+    static func folder(_ path: String, _ type: String, at place: String = "/var/lib/mysql") -> TestCluster {
         mounting(["hostPath": ["path": .string(path), "type": .string(type)]], at: [place])
     }
 
@@ -307,18 +324,18 @@ private enum DataAtRisk {
         ("/var/snap/microk8s/common/var/lib/kubelet", "Directory"),
     ]
 
-    static func database(of kind: String?) -> Situation {
-        Situation(workers: 3).claim("shop/data", to: "disk-1").volume("disk-1")
-            .pod("shop/db-0", on: "w-1", of: kind, spec: Spec.mounting("data"))
+    static func database(of kind: String?) -> TestCluster {
+        TestCluster(workers: 3).claim("shop/data", to: "disk-1").volume("disk-1")
+            .pod("shop/db-0", on: "w-1", of: kind, spec: SpecBuilder.mounting("data"))
     }
 
-    @Cases static var cases: [Case] {
+    @PlanCases static var cases: [PlanCase] {
         for (medium, places, holdsData) in scratch {
-            Case("only what may be data is said to be lost: \(medium) \(places)")
+            PlanCase("only what may be data is said to be lost: \(medium) \(places)")
                 .given(mounting(["emptyDir": ["medium": .string(medium)]], at: places))
                 .tells(.emptyDirectory, times: holdsData ? 1 : 0)
         }
-        Case("data in a folder of the node is named, and no second replica is advised")
+        PlanCase("data in a folder of the node is named, and no second replica is advised")
             .given(
                 folder("/srv/mysql", ""),
                 folder("/srv/mysql", "Directory"),
@@ -327,26 +344,29 @@ private enum DataAtRisk {
             .tells(.emptyDirectory, times: 1).saying("…the folder /srv/mysql of w-1…")
             .tells(.singleReplica).advising("…would not have its data…").advising("…replicas…", false)
         for (path, type) in harmless {
-            Case("nobody is warned of what is no data: \(path)").given(folder(path, type)).never(.emptyDirectory)
+            PlanCase("nobody is warned of what is no data: \(path)").given(folder(path, type)).never(.emptyDirectory)
         }
-        let (source, places): (JSONValue, [String]) = (["hostPath": ["path": "/srv/mysql"]], ["/var/lib/mysql"])
-        Case("nobody is warned where the pod only reads, or stays on its node")
+        let (source, places): (FakeAPIJSONValue, [String]) = (["hostPath": ["path": "/srv/mysql"]], ["/var/lib/mysql"])
+        PlanCase("nobody is warned where the pod only reads, or stays on its node")
             .given(mounting(source, at: places, readOnly: true), mounting(source, at: places, of: "DaemonSet"))
             .never(.emptyDirectory)
-            .given(mounting(source, at: places).with("db-1", "spec", adding: Spec.pinned(to: "w-1")))
+            .given(mounting(source, at: places).with("db-1", "spec", adding: SpecBuilder.pinned(to: "w-1")))
             .never(.emptyDirectory)
         // Rook's folder lies where its settings say, and its daemons mount it as `/run/ceph`.
         for (place, warnings) in [("/run/ceph", 0), ("/csi/", 0), ("/running", 1)] {
-            Case("a folder in which programs only meet holds no data: \(place)")
+            PlanCase("a folder in which programs only meet holds no data: \(place)")
                 .given(folder("/srv/rook/exporter", "DirectoryOrCreate", at: place))
                 .tells(.emptyDirectory, times: warnings)
         }
-        let second: JSONValue = ["volumes": [source.and(["name": "data"])]]
-        Case("a workload with several such pods is named once")
+        let second: FakeAPIJSONValue = ["volumes": [source.and(["name": "data"])]]
+        PlanCase("a workload with several such pods is named once")
             .given(mounting(source, at: places).pod("shop/db-2", on: "w-2", of: "ReplicationController", spec: second))
             .tells(.emptyDirectory, times: 1)
-        let tied = Situation().each(twoWorkers) { $0.nodes([$1], labels: ["disk": $1]) }.databases(on: ["w-1"], source)
-        Case("data in a volume that is a folder of one machine does not move with its pod")
+        let tied = TestCluster().each(twoWorkers) { $0.nodes([$1], labels: ["disk": $1]) }.databases(
+            on: ["w-1"],
+            source
+        )
+        PlanCase("data in a volume that is a folder of one machine does not move with its pod")
             .given(attaching(nil).databases(on: ["w-1"], source)).leaving("w-1")
             .obstacle().of(.evictionForbidden).advising("…the PersistentVolume pv-0 a nodeAffinity…")
             .given(tied.with("pg0", "spec.nodeSelector.disk", "w-1")).leaving("w-1").never(.evictionForbidden)
@@ -357,14 +377,14 @@ private enum DataAtRisk {
         let (kept, bare, pod) = (database(of: "StatefulSet"), database(of: nil), ["shop/db-0"])
         for name in ["data", "disk-1"] {
             let deleted = kept.with(name, "metadata.deletionTimestamp", "2026-12-21T10:00:00Z")
-            Case("the pod that keeps a deleted claim or volume stays, and nobody can waive that: \(name)")
+            PlanCase("the pod that keeps a deleted claim or volume stays, and nobody can waive that: \(name)")
                 .given(deleted).obstacle().of(.evictionForbidden).on("w-1").waivable(as: nil)
                 .given(deleted).waiving(.volume, pod).waiving(.evictionForbidden, pod).takes(inAnyOrder: ["w-2", "w-3"])
                 .given(kept).waiving(.volume, pod).waiving(.evictionForbidden, pod).takes(count: 3).shown(on: deleted)
                 .isRefused()
         }
         let deleted = bare.with("data", "metadata.deletionTimestamp", "2026-12-21T10:00:00Z")
-        Case("so does one without a controller that a waiver lets end")
+        PlanCase("so does one without a controller that a waiver lets end")
             .given(deleted).waiving(.barePod, pod).obstacles([.evictionForbidden])
             .given(bare).waiving(.barePod, pod).shown(on: deleted).isRefused()
     }

@@ -2,7 +2,7 @@ import Availability
 import Testing
 
 struct OutageTests {
-    private static let stories: [(String, [Step], [Outage])] = [
+    private static let stories: [(String, [HealthStep], [Outage])] = [
         (
             "twice", [step(0, 1, 1), step(10, 0, 1), step(14, 1, 1), step(50, 0, 1), step(60, 1, 1)],
             [outage(10, 14, 4), outage(50, 60, 10)]
@@ -16,7 +16,7 @@ struct OutageTests {
     ]
 
     @Test(arguments: stories)
-    func `an outage lasts from down to up`(story: String, steps: [Step], outages: [Outage]) {
+    func `an outage lasts from down to up`(story: String, steps: [HealthStep], outages: [Outage]) {
         #expect(HealthTimeline(steps).outages(in: span(0, 100)) == outages)
     }
 
@@ -31,16 +31,16 @@ struct OutageTests {
 
     @Test func `the mean time to repair is that of all outages of all things, but for those that go on`() {
         let over = [outage(0, 4, 4), outage(10, 20, 10), outage(30, 60, 1)]
-        #expect(MeanTimes.toRepair(over + [outage(90, 91, 1, isOver: false)]) == .seconds(5))
-        #expect(MeanTimes.toRepair([outage(90, 91, 1, isOver: false)]) == nil)
-        #expect(MeanTimes.toRepair([]) == nil)
+        #expect(OutageMeanTimes.toRepair(over + [outage(90, 91, 1, isOver: false)]) == .seconds(5))
+        #expect(OutageMeanTimes.toRepair([outage(90, 91, 1, isOver: false)]) == nil)
+        #expect(OutageMeanTimes.toRepair([]) == nil)
     }
 
     @Test func `the mean time between failures goes from start to start, within one thing`() {
         let one = [outage(0, 4, 4), outage(10, 20, 10), outage(40, 60, 20)]
-        #expect(MeanTimes.betweenFailures([one]) == .seconds(20))
+        #expect(OutageMeanTimes.betweenFailures([one]) == .seconds(20))
         let others = [[outage(5, 6, 1)], [outage(0, 1, 1), outage(50, 51, 1)]]
-        #expect(MeanTimes.betweenFailures([one] + others) == .seconds(30))
-        #expect(MeanTimes.betweenFailures([[outage(0, 4, 4)], []]) == nil)
+        #expect(OutageMeanTimes.betweenFailures([one] + others) == .seconds(30))
+        #expect(OutageMeanTimes.betweenFailures([[outage(0, 4, 4)], []]) == nil)
     }
 }

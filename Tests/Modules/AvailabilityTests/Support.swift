@@ -1,13 +1,13 @@
 import Availability
 import ClusterModel
 
-typealias Step = HealthTimeline.Step
+typealias HealthStep = HealthTimeline.Step
 
 /// From this second on nobody looks at a thing that was down.
-func blind(_ second: Int64) -> Step { step(second, 0, 1, observed: false) }
+func blind(_ second: Int64) -> HealthStep { step(second, 0, 1, observed: false) }
 
-func step(_ second: Int64, _ healthy: Int, _ wanted: Int, observed: Bool = true) -> Step {
-    Step(at: moment(second), healthy: healthy, wanted: wanted, observed: observed)
+func step(_ second: Int64, _ healthy: Int, _ wanted: Int, observed: Bool = true) -> HealthStep {
+    HealthStep(at: moment(second), healthy: healthy, wanted: wanted, observed: observed)
 }
 
 func span(_ start: Int64, _ end: Int64) -> Interval { Interval(from: moment(start), to: moment(end)) }

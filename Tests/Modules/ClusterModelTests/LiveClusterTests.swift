@@ -47,7 +47,7 @@ struct LiveClusterTests {
         }
     }
 
-    @Test(arguments: 1...UInt64(Thoroughness.cases(6, of: 20))) func `every answer is that of the whole picture`(
+    @Test(arguments: 1...UInt64(TestThoroughness.cases(6, of: 20))) func `every answer is that of the whole picture`(
         seed: UInt64
     ) {
         var random = SplitMix(seed: seed)

@@ -67,7 +67,7 @@ struct TaintTests {
     }
 }
 
-struct PlaceRuleTests {
+struct PlacementRuleTests {
     private static let node = Node(
         name: "n1",
         labels: ["zone": "z1", "cores": "8", "topology.kubernetes.io/zone": "a", "topology.kubernetes.io/region": "r"],

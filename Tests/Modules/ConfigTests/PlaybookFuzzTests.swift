@@ -14,7 +14,7 @@ import Testing
     private func tryBoth(_ text: String) {
         // Either outcome is good; what counts is that there is one, and that a refusal says of which file.
         expectNamed("p.yaml") { _ = try Playbook.load(file: "p.yaml", text: text) }
-        expectNamed("e.yaml") { _ = try SiteSettings.load(file: "e.yaml", text: text) }
+        expectNamed("e.yaml") { _ = try Settings.load(file: "e.yaml", text: text) }
     }
 
     private func expectNamed(_ file: String, _ load: () throws -> Void) {
@@ -28,7 +28,7 @@ import Testing
         tryBoth((0..<count).compactMap { _ in Self.words.randomElement(using: &generator) }.joined())
     }
 
-    @Test(arguments: 0..<Thoroughness.cases(100, of: 300))
+    @Test(arguments: 0..<TestThoroughness.cases(100, of: 300))
     func `a good playbook with some bytes changed is read or refused`(seed: Int) throws {
         var generator = SplitMix(seed: UInt64(seed) &+ 1_000)
         let files = ["playbooks/kubeadm-upgrade.yaml", "docs/evenkeel.example.yaml"]

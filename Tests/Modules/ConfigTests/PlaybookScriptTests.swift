@@ -17,11 +17,11 @@ import Testing
     ) throws
         -> (text: String, errors: String, code: Int32)
     {
-        let text = try PlaybookScript.render(script, environment: environment, timeout: .seconds(60))
-        return try Machine().run(["PATH=/usr/bin:/bin"] + shell + ["-s"], input: text)
+        let text = try RemoteScriptRenderer.render(script, environment: environment, timeout: .seconds(60))
+        return try ShellSandbox().run(["PATH=/usr/bin:/bin"] + shell + ["-s"], input: text)
     }
 
-    @Test(arguments: Machine.shells)
+    @Test(arguments: ShellSandbox.shells)
     func `hostile and random values arrive byte for byte`(shell: [String]) throws {
         var random = SplitMix(seed: 1)
         let values = Self.hostile + (0..<320).map { _ in random.text() }
@@ -31,7 +31,7 @@ import Testing
         #expect(result.errors.isEmpty && result.code == 0)
     }
 
-    @Test(arguments: Machine.shells)
+    @Test(arguments: ShellSandbox.shells)
     func `a script arrives as it was written`(shell: [String]) throws {
         let script = """
             printf '%s\\n' "it's" 'a "b"' "$A" `echo c` $(echo d)
@@ -42,17 +42,17 @@ import Testing
         #expect(try run(script, ["A": "$(id)"], shell: shell).text == "it's\na \"b\"\n$(id)\nc\nd\n$A 'x' \\n\n")
     }
 
-    @Test(arguments: Machine.shells)
+    @Test(arguments: ShellSandbox.shells)
     func `a text cut short runs nothing`(shell: [String]) throws {
-        let text = try PlaybookScript.render("echo ran", environment: ["A": "x'y"], timeout: .seconds(5))
+        let text = try RemoteScriptRenderer.render("echo ran", environment: ["A": "x'y"], timeout: .seconds(5))
         let ends = stride(from: 0, to: text.utf8.count - 1, by: 7).map { $0 } + [text.utf8.count - 2]
         for end in ends {
             let cut = String(decoding: Array(text.utf8.prefix(end)), as: UTF8.self)
-            #expect(try Machine().run(shell + ["-s"], input: cut).text.isEmpty, "cut at \(end)")
+            #expect(try ShellSandbox().run(shell + ["-s"], input: cut).text.isEmpty, "cut at \(end)")
         }
     }
 
-    @Test(arguments: Machine.shells)
+    @Test(arguments: ShellSandbox.shells)
     func `a script stops at its first failing command, and its exit code is the shell's`(shell: [String]) throws {
         let result = try run("echo one\nfalse\necho two", shell: shell)
         #expect(result.text == "one\n" && result.code == 1)
@@ -77,7 +77,7 @@ import Testing
 
     @Test func `what no shell can hold is refused, and only its identifiers are names`() {
         func refusal(_ script: String, _ environment: [String: String] = [:]) -> PlaybookScriptError? {
-            do { _ = try PlaybookScript.render(script, environment: environment, timeout: .seconds(1)) } catch {
+            do { _ = try RemoteScriptRenderer.render(script, environment: environment, timeout: .seconds(1)) } catch {
                 return error
             }
             return nil
@@ -85,20 +85,20 @@ import Testing
         #expect(refusal("x", ["x": "v", "_A9": "v"]) == nil)
         for name in ["9A", "A-B", "A B", "", "Ä"] { #expect(refusal("x", [name: "v"]) == .badName(name)) }
         #expect(refusal("x", ["A": "a\0"]) == .containsNUL("variable A") && refusal("a\0") == .containsNUL("script"))
-        let long = String(repeating: "x", count: PlaybookScript.longestText + 1)
+        let long = String(repeating: "x", count: RemoteScriptRenderer.longestText + 1)
         #expect(refusal("x", ["A": long]) == .tooLong("variable A", bytes: long.count))
         #expect(refusal(long) == .tooLong("script", bytes: long.count))
     }
 
     @Test func `the longest script and value that are taken also run`() throws {
-        let long = String(repeating: "'", count: PlaybookScript.longestText)
-        let script = "printf %s \"${#A}\" #" + String(repeating: "x", count: PlaybookScript.longestText - 20)
-        #expect(try run(script, ["A": long]).text == "\(PlaybookScript.longestText)")
+        let long = String(repeating: "'", count: RemoteScriptRenderer.longestText)
+        let script = "printf %s \"${#A}\" #" + String(repeating: "x", count: RemoteScriptRenderer.longestText - 20)
+        #expect(try run(script, ["A": long]).text == "\(RemoteScriptRenderer.longestText)")
     }
 
     @Test func `root is reached without a password`() {
-        #expect(PlaybookScript.invocation(.no) == ("sh -s", ""))
-        #expect(PlaybookScript.invocation(.sudo) == ("sudo -n sh -s", ""))
+        #expect(RemoteScriptRenderer.invocation(.no) == ("sh -s", ""))
+        #expect(RemoteScriptRenderer.invocation(.sudo) == ("sudo -n sh -s", ""))
     }
 }
 

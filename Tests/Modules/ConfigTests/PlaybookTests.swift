@@ -63,9 +63,9 @@ import Testing
     @Test func `what is left out has its default`() throws {
         let playbook = try load("name: a\nsteps: [{name: s, run: x}]")
         let step = PlaybookStep(name: "s", run: "x")
-        #expect(playbook == Playbook(name: "a", stages: [PlaybookStage(steps: [step])], file: "p.yaml"))
+        #expect(playbook == Playbook(name: "a", stages: [PlaybookStepsForRoles(steps: [step])], file: "p.yaml"))
         #expect(step.timeout == .seconds(300) && step.retries == 0 && step.become && !step.reboot)
-        for role in PlaybookRole.allCases { #expect(playbook.steps(for: role) == [step]) }
+        for role in PlaybookNodeRole.allCases { #expect(playbook.steps(for: role) == [step]) }
     }
 
     @Test func `an anchor shares steps between stages`() throws {

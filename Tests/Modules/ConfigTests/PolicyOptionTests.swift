@@ -15,7 +15,7 @@ struct PolicyOptionTests {
     ]
 
     private func policy(_ text: String, typed: [String] = [], for key: String = "") throws -> PolicySettings {
-        var policy = try SiteSettings.load(file: "e.yaml", text: "policy: {\(text)}").policy
+        var policy = try Settings.load(file: "e.yaml", text: "policy: {\(text)}").policy
         try PolicyOption.table.first { $0.key == key }?.take(typed, &policy)
         return policy
     }
@@ -42,7 +42,7 @@ struct PolicyOptionTests {
         ("canary", "1:soon"), ("jobs", "wait"), ("maxFailures", "0"), ("pace", "fast"), ("drainAhead", "0"),
     ])
     func `a value that means nothing is refused with what to write`(key: String, typed: String) {
-        let refusal = #expect(throws: BadValue.self) { try policy("", typed: [typed], for: key) }
+        let refusal = #expect(throws: InvalidOptionValueError.self) { try policy("", typed: [typed], for: key) }
         #expect(refusal?.description.contains("write") == true)
     }
 }

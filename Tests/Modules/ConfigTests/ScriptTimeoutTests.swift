@@ -9,32 +9,32 @@ import Testing
     ])
     func `a script runs as well as it can with a timeout command that`(_: String, tool: String?, output: String) throws
     {
-        let machine = try Machine(programs: tool.map { ["timeout": $0] } ?? [:])
+        let machine = try ShellSandbox(programs: tool.map { ["timeout": $0] } ?? [:])
         try machine.run(["ln", "-s", "/bin/sh", "/bin/true", "/bin/cat", "\(machine.folder)/bin"])
-        let text = try PlaybookScript.render("echo ran", environment: [:], timeout: .milliseconds(1500))
+        let text = try RemoteScriptRenderer.render("echo ran", environment: [:], timeout: .milliseconds(1500))
         // The folders that the text adds hold the machine's own `timeout` nowhere on a usual system.
         let result = try machine.run(["PATH=\(machine.folder)/bin", "sh", "-s"], input: text)
         #expect(result.text == output && result.code == 0)
     }
 
-    @Test(arguments: Machine.shells)
+    @Test(arguments: ShellSandbox.shells)
     func `a script is ended when its time is up`(shell: [String]) throws {
-        let text = try PlaybookScript.render("echo started; sleep 600", environment: [:], timeout: .seconds(1))
-        let result = try Machine().run(shell + ["-s"], input: text)
+        let text = try RemoteScriptRenderer.render("echo started; sleep 600", environment: [:], timeout: .seconds(1))
+        let result = try ShellSandbox().run(shell + ["-s"], input: text)
         // busybox adds that the script was killed.
         #expect(result.text.hasPrefix("started\n"))
-        let outcome = ScriptOutcome(exitCode: result.code, elapsed: .seconds(1), timeout: .seconds(1))
+        let outcome = ScriptExitResult(exitCode: result.code, elapsed: .seconds(1), timeout: .seconds(1))
         #expect(outcome == .timedOut)
     }
 
     @Test(
         arguments: [
-            (0, 99, ScriptOutcome.succeeded), (1, 99, .failed(code: 1)), (124, 60, .timedOut), (137, 61, .timedOut),
+            (0, 99, ScriptExitResult.succeeded), (1, 99, .failed(code: 1)), (124, 60, .timedOut), (137, 61, .timedOut),
             (143, 60, .timedOut), (124, 59, .failed(code: 124)), (137, 5, .failed(code: 137)),
             (143, 5, .failed(code: 143)),
-        ] as [(Int32, Int, ScriptOutcome)]
+        ] as [(Int32, Int, ScriptExitResult)]
     )
-    func `an exit code means a timeout only once the time is up`(code: Int32, elapsed: Int, outcome: ScriptOutcome) {
-        #expect(ScriptOutcome(exitCode: code, elapsed: .seconds(elapsed), timeout: .seconds(60)) == outcome)
+    func `an exit code means a timeout only once the time is up`(code: Int32, elapsed: Int, outcome: ScriptExitResult) {
+        #expect(ScriptExitResult(exitCode: code, elapsed: .seconds(elapsed), timeout: .seconds(60)) == outcome)
     }
 }

@@ -33,11 +33,11 @@ extension Playbook {
     ) throws {
         let playbook = try playbook(name)
         #expect(playbook.name == name && !playbook.description.isEmpty)
-        #expect(PlaybookRole.allCases.allSatisfy { !playbook.steps(for: $0).isEmpty })
-        let machine = try Machine()
+        #expect(PlaybookNodeRole.allCases.allSatisfy { !playbook.steps(for: $0).isEmpty })
+        let machine = try ShellSandbox()
         let known = Set(PlaybookEnvironment.names + playbook.inputs.map(\.name))
         for script in Set(playbook.scripts) {
-            for shell in Machine.shells {
+            for shell in ShellSandbox.shells {
                 #expect(try machine.run(shell + ["-n"], input: script).code == 0, "\(script)")
             }
             for match in script.matches(of: /\$\{?([A-Z][A-Z_]+)/) {
@@ -49,7 +49,7 @@ extension Playbook {
     @Test(arguments: ["kubeadm-upgrade", "kubeadm-upgrade-bundle", "kubeadm-upgrade-rpm"])
     func `a kubeadm upgrade ends with the restart of the kubelet`(name: String) throws {
         let playbook = try playbook(name)
-        for role in PlaybookRole.allCases {
+        for role in PlaybookNodeRole.allCases {
             #expect(playbook.steps(for: role).last?.name == "restart kubelet")
         }
     }
@@ -68,7 +68,7 @@ extension Playbook {
     }
 
     @Test func `the example is the defaults, but for what there is none of by default`() throws {
-        var settings = try SiteSettings.load(file: "e", text: Project.text(of: "docs/evenkeel.example.yaml"))
+        var settings = try Settings.load(file: "e", text: Project.text(of: "docs/evenkeel.example.yaml"))
         #expect(settings.objectives.first == ObjectiveSettings(workload: GlobPattern("shop/web"), availability: 0.9995))
         #expect(settings.objectives.map(\.name) == ["shop/web", "shop/* (tier=gold)"])
         #expect(settings.probes.map(\.source) == ["http", "tcp", "command", "prometheus"])
@@ -129,8 +129,8 @@ extension Playbook {
         return items.reduce(into: []) { $0.formUnion(keys(of: rest, in: $1)) }
     }
 
-    @Test(arguments: PlaybookSection.allCases)
-    func `every key of a playbook is documented`(section: PlaybookSection) throws {
+    @Test(arguments: PlaybookYAMLSection.allCases)
+    func `every key of a playbook is documented`(section: PlaybookYAMLSection) throws {
         let reference = try Project.text(of: "docs/playbook-reference.md")
         for key in section.keys { #expect(reference.contains("| `\(key)` |"), "\(section): \(key)") }
         for name in PlaybookEnvironment.names { #expect(reference.contains("| `\(name)` |")) }
@@ -142,7 +142,7 @@ extension Playbook {
         let playbook = try Playbook.load(file: "docs/playbooks.md", text: String(example.1))
         #expect(playbook.steps(for: .firstControlPlane).count > playbook.steps(for: .worker).count)
         for script in playbook.stages.flatMap(\.steps).flatMap(\.scripts) {
-            #expect(try Machine().run(["sh", "-n"], input: script.text).code == 0)
+            #expect(try ShellSandbox().run(["sh", "-n"], input: script.text).code == 0)
         }
     }
 }

@@ -3,12 +3,12 @@ import Foundation
 import TestSupport
 
 /// A folder in which programs run, as their HOME; they find those of its `bin` first. It goes with its last use.
-final class Machine {
+final class ShellSandbox {
     let folder = FileManager.default.temporaryDirectory.appending(path: "playbooks-\(UUID().uuidString)").path
 
     /// The shells of this machine that a node may have as `sh`.
     static let shells: [[String]] = [["sh"], ["bash", "--posix"], ["busybox", "sh"]].filter { shell in
-        (try? Machine().run(shell + ["-c", "exit 0"]))?.code == 0
+        (try? ShellSandbox().run(shell + ["-c", "exit 0"]))?.code == 0
     }
 
     /// - Parameter programs: shell scripts by their names.
@@ -45,4 +45,4 @@ final class Machine {
     }
 }
 
-func load(_ text: String) throws -> SiteSettings { try SiteSettings.load(file: "e.yaml", text: text) }
+func load(_ text: String) throws -> Settings { try Settings.load(file: "e.yaml", text: text) }

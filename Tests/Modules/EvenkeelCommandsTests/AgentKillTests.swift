@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `kill -9` of the real agent before each of its effects, and what the next one makes of it.
-extension Processes {
+extension EndToEndTests {
     struct AgentKillTests {
         /// Beyond the last effect of a look; the test says so where there are more.
         private static let last = 120
@@ -11,27 +11,29 @@ extension Processes {
         /// Looks, and is killed before the effect of this number.
         ///
         /// - Returns: whether it came to its end before.
-        private static func look(_ site: Site, killedBefore effect: Int) async throws -> Bool {
-            let variables = try await KillSwitch(site.scratch).variables(before: effect)
-            let result = try await Tool(folder: site.scratch.folder, variables: variables).run(Site.look.words)
+        private static func look(_ site: SSHClusterFixture, killedBefore effect: Int) async throws -> Bool {
+            let variables = try await CrashInjector(site.scratch).variables(before: effect)
+            let result = try await EvenkeelProcess(folder: site.scratch.folder, variables: variables).run(
+                SSHClusterFixture.look.words
+            )
             #expect([.exited(0), .signaled(9)].contains(result.status), "\(effect): \(result.errors)")
             return result.status == .exited(0)
         }
 
-        private static func reports(_ site: Site) throws -> String {
-            let names = try site.scratch.names(in: Site.reports).filter { $0.hasSuffix(".json") }
-            return try names.sorted().map { try site.scratch.text("\(Site.reports)/\($0)") }.joined()
+        private static func reports(_ site: SSHClusterFixture) throws -> String {
+            let names = try site.scratch.names(in: SSHClusterFixture.reports).filter { $0.hasSuffix(".json") }
+            return try names.sorted().map { try site.scratch.text("\(SSHClusterFixture.reports)/\($0)") }.joined()
         }
 
-        @Test(arguments: Thoroughness.cases(4, among: Array(stride(from: 3, through: last, by: 3))))
+        @Test(arguments: TestThoroughness.cases(4, among: Array(stride(from: 3, through: last, by: 3))))
         func `an agent that is killed at any point loses no order, and follows none twice`(effect: Int) async throws {
-            try await Site.takingOrders { site in
+            try await SSHClusterFixture.takingOrders { site in
                 try await site.plan()
                 try await site.order("orders/0.order", signers: ["mallory"])
                 try await site.order("orders/1.order")
                 let isOver = try await Self.look(site, killedBefore: effect)
                 if effect == Self.last { #expect(isOver, "a look has more effects by now") }
-                try await site.finish(Site.look)
+                try await site.finish(SSHClusterFixture.look)
                 let reports = try Self.reports(site)
                 #expect(reports.contains("0 of 2 people"), "\(effect)")
                 #expect(reports.contains(#""serial" : 1"#) && reports.contains(#""state" : "finished""#), "\(effect)")
@@ -39,9 +41,9 @@ extension Processes {
             }
         }
 
-        @Test(arguments: Thoroughness.cases(3, among: Array(stride(from: 3, through: 60, by: 3))))
+        @Test(arguments: TestThoroughness.cases(3, among: Array(stride(from: 3, through: 60, by: 3))))
         func `an agent that is killed at any point of its renewal is renewed afterwards`(effect: Int) async throws {
-            try await Site.takingOrders { site in
+            try await SSHClusterFixture.takingOrders { site in
                 try site.writeProgram()
                 try await site.orderRenewal()
                 _ = try await Self.look(site, killedBefore: effect)

@@ -6,12 +6,12 @@ import Testing
 /// `evenkeel agent`: a campaign at a site that nobody enters.
 struct AgentTests {
     @Test func `a signed order is carried out once, and everything else is refused with its reason`() async throws {
-        try await Site.takingOrders { site in
+        try await SSHClusterFixture.takingOrders { site in
             try await site.plan()
             try site.configure("objectives: [{workload: shop/*, availability: 1%}]")
             try await site.order("orders/1.order", signers: ["kim", "mallory"])
             try await site.look().says("1 of 2 people")
-            try await site.run("order show orders/1.order").prints(Site.counting, "worker-3")
+            try await site.run("order show orders/1.order").prints(SSHClusterFixture.counting, "worker-3")
 
             // A key that was revoked signs nothing any more.
             try await site.order("orders/2.order")
@@ -24,12 +24,12 @@ struct AgentTests {
             try await site.run("order verify orders/2.order --signers signers --approvals 2")
             try site.scratch.copy("orders/2.order", to: "orders/2a.order")
             try site.scratch.replace("worker-1", with: "worker-2", in: "orders/2a.order")
-            try await site.finish(Site.look).says("2a.order: refused", "signed by kim, lee")
+            try await site.finish(SSHClusterFixture.look).says("2a.order: refused", "signed by kim, lee")
 
             // The same order again, under another name.
             try site.scratch.copy("orders/2.order", to: "orders/3.order")
             try await site.order("orders/4.order", for: "--cluster-id another --serial 9")
-            try await site.finish(Site.look).says("is for another cluster")
+            try await site.finish(SSHClusterFixture.look).says("is for another cluster")
             // So short a night says nothing of an objective.
             try await site.overview().prints("finished, 4 of 4 nodes").omits("kept")
         }
@@ -44,16 +44,16 @@ struct AgentTests {
               cp hooks/$hook ../state/agent/repository/hooks/
             done
             """
-        try await Site.takingOrders(from: "box.git") { site in
-            #expect(site.scratch.has("\(Site.reports)/00000001.json"))
+        try await SSHClusterFixture.takingOrders(from: "box.git") { site in
+            #expect(site.scratch.has("\(SSHClusterFixture.reports)/00000001.json"))
             try await site.plan()
             try await site.order("work/1.order")
             try await site.shell(traps)
             try await site.pushOrders()
-            try await site.finish(Site.look)
+            try await site.finish(SSHClusterFixture.look)
             #expect(!site.scratch.has("hooked"))
             try await site.shell("git -C reports pull --quiet")
-            #expect(site.scratch.has("\(Site.reports)/00000002.json"))
+            #expect(site.scratch.has("\(SSHClusterFixture.reports)/00000002.json"))
 
             // Another commit, or the branch as it was before the order: ways to hide that there ever was one.
             for rewrite in ["commit --quiet --amend -m other", "reset --quiet --hard HEAD~1"] {
@@ -65,34 +65,34 @@ struct AgentTests {
     }
 
     @Test func `a plan from an anonymous snapshot of the site runs there`() async throws {
-        try await Site.takingOrders { site in
+        try await SSHClusterFixture.takingOrders { site in
             try await site.order("orders/1.order", "--action check")
             try await site.look()
-            let snapshot = "\(Site.reports)/" + (try #require(try site.snapshots().first))
-            let names = try ReplacedNames(text: site.scratch.text("state/agent/names-2.tsv"))
-            let bystander = try #require(names?.alias(of: Site.bystander))
+            let snapshot = "\(SSHClusterFixture.reports)/" + (try #require(try site.snapshots().first))
+            let names = try AnonymizedNameMap(text: site.scratch.text("state/agent/names-2.tsv"))
+            let bystander = try #require(names?.alias(of: SSHClusterFixture.bystander))
             let options = "--playbook count.yaml --snapshot \(snapshot) --skip \(bystander)"
             try await site.run("plan maintenance \(options) --save plan.json").prints("evenkeel order make plan.json")
             #expect(try !site.scratch.text("plan.json").contains("worker"))
             try await site.run("run plan.json --state-dir state", exits: nil).says("anonymous snapshot")
             #expect(site.serviced.isEmpty)
             try await site.order("orders/2.order")
-            try await site.finish(Site.look)
+            try await site.finish(SSHClusterFixture.look)
         }
     }
 
     @Test func `a standing order holds in each window until it is revoked, or its signers are`() async throws {
-        try await Site.takingOrders { site in
+        try await SSHClusterFixture.takingOrders { site in
             let patches = "maintenance: [{playbook: count.yaml, selector: role!=bystander}]\n"
             try site.scratch.write(patches, to: "patches.yaml")
             try await site.order("orders/1.order", "patches.yaml --action maintain")
-            try await site.run("order show orders/1.order").prints(Site.counting, "role!=bystander")
+            try await site.run("order show orders/1.order").prints(SSHClusterFixture.counting, "role!=bystander")
             try await site.look().says("name a window")
             #expect(site.serviced.isEmpty)
 
             try site.configure(#"windows: ["daily 00:00-24:00"]"#)
             try await site.order("orders/2.order", "patches.yaml --action maintain")
-            for _ in 1...2 { try await site.finish(Site.look) }
+            for _ in 1...2 { try await site.finish(SSHClusterFixture.look) }
             try await site.overview().prints("it maintains itself by order 1")
 
             // The next window.
@@ -102,14 +102,16 @@ struct AgentTests {
             try await site.look().says("1 of 2 people have signed the standing order 1")
             try site.scratch.write(signers, to: "signers")
             try await site.order("orders/3.order", "--action revoke")
-            try await site.finish(Site.look)
+            try await site.finish(SSHClusterFixture.look)
         }
     }
 
     /// With serial 1, two people have made their orders at once.
     @Test(arguments: [7, 1])
     func `an order to pause stops a campaign that is on its way`(serial: Int) async throws {
-        try await Site.takingOrders(script: #"\#(Site.counting); test "$(wc -l < "$SERVICED")" -gt 1 || sleep 3"#) {
+        try await SSHClusterFixture.takingOrders(
+            script: #"\#(SSHClusterFixture.counting); test "$(wc -l < "$SERVICED")" -gt 1 || sleep 3"#
+        ) {
             site in
             try await site.plan()
             try await site.order("orders/1.order")
@@ -118,12 +120,12 @@ struct AgentTests {
             try await site.waitForFirstService()
             try site.scratch.move("pause.order", to: "orders/2.order")
             try await campaign.says("order \(serial) stops the run")
-            #expect(site.serviced.count < Site.workers.count)
+            #expect(site.serviced.count < SSHClusterFixture.workers.count)
             #expect(try await site.status("--state-dir state").at("state") == "paused")
             try await site.look().says("2.order: order \(serial), pause")
             try await site.overview().prints("needs you", "waits for a person").omits("2.order")
             try await site.order("orders/3.order", "--action resume")
-            try await site.finish(Site.look)
+            try await site.finish(SSHClusterFixture.look)
         }
     }
 }

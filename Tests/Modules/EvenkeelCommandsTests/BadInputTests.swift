@@ -11,9 +11,9 @@ import Testing
 /// documented exit code, and nothing changed.
 struct BadInputTests {
     /// Command lines, each with all that its refusal must say.
-    private typealias Table = KeyValuePairs<String, [String]>
+    private typealias ExpectedErrorTable = KeyValuePairs<String, [String]>
 
-    struct Case: Sendable, CustomTestStringConvertible {
+    struct BadInputCase: Sendable, CustomTestStringConvertible {
         var line: String
         var status: Int32
         var clues: [String]
@@ -57,7 +57,7 @@ struct BadInputTests {
     private static let exec = "exec --hosts-file hosts"
     private static let report = "report --state-dir state"
 
-    private static let planFailures: Table = [
+    private static let planFailures: ExpectedErrorTable = [
         "\(plan) --snapshot gone.json": ["gone.json", "no such file", "kubectl get"],
         "\(plan) --snapshot blank.json": ["blank.json", "empty", "kubectl"],
         "\(plan) --snapshot cut.json": ["cut.json", "write it anew"],
@@ -89,7 +89,7 @@ struct BadInputTests {
         "\(shop) --playbook inputs.yaml": ["PACKAGE", "what to install", "PACKAGE=VALUE"],
     ]
 
-    private static let planUsage: Table = [
+    private static let planUsage: ExpectedErrorTable = [
         "\(shop) --playbook inputs.yaml --input PACKAGE=a --input TOKEN=x": ["TOKEN", "--input-file"],
         "\(shop) --max-out many": ["many", "--max-out", "2 or 10%"],
         "\(upgrade) --to soon": ["soon", "1.36.2"],
@@ -107,7 +107,7 @@ struct BadInputTests {
         "run plan.json --quiet --verbose": ["--quiet", "--verbose"],
     ]
 
-    private static let otherFailures: Table = [
+    private static let otherFailures: ExpectedErrorTable = [
         "exec --hosts-file gone -- true": ["gone: cannot be read"],
         "exec --hosts-file nobody -- true": ["no machine is selected"],
         "exec --hosts-file logins -- true": ["logins:2: `ops@b` is not a host"],
@@ -123,7 +123,7 @@ struct BadInputTests {
         ],
     ]
 
-    private static let otherUsage: Table = [
+    private static let otherUsage: ExpectedErrorTable = [
         exec: ["command"],
         "\(exec) uname -r": ["Unknown option '-r': what is to run there comes after --: see `evenkeel exec --help`"],
         "\(exec) --selector pool=gpu -- true": ["--hosts-file and --selector cannot be used together"],
@@ -154,17 +154,18 @@ struct BadInputTests {
         "completion tcsh": ["name bash, zsh or fish"],
     ]
 
-    private static func cases(failures: Table, usage: Table) -> [Case] {
-        failures.map { Case(line: $0, status: 1, clues: $1) } + usage.map { Case(line: $0, status: 64, clues: $1) }
+    private static func cases(failures: ExpectedErrorTable, usage: ExpectedErrorTable) -> [BadInputCase] {
+        failures.map { BadInputCase(line: $0, status: 1, clues: $1) }
+            + usage.map { BadInputCase(line: $0, status: 64, clues: $1) }
     }
 
     private static let all =
-        Thoroughness.cases(16, among: cases(failures: planFailures, usage: planUsage))
+        TestThoroughness.cases(16, among: cases(failures: planFailures, usage: planUsage))
         + cases(failures: otherFailures, usage: otherUsage)
 
     @Test(arguments: all)
-    func `bad input is one clear line`(entry: Case) async throws {
-        try await SmallShop.with { scratch in
+    func `bad input is one clear line`(entry: BadInputCase) async throws {
+        try await SmallShopSnapshot.with { scratch in
             try scratch.makeFolder("hollow")
             for (name, text) in Self.files { try scratch.write(text, to: name) }
             for (name, options) in [("bare.json", ""), ("whole.json", "--playbook patch.yaml")]
@@ -188,7 +189,7 @@ struct BadInputTests {
         "\(plan) --kubeconfig text", "run text", "exec --hosts-file text -- true",
     ])
     func `a file that is not UTF-8 is refused before it can name another file`(line: String) async throws {
-        try await SmallShop.with { scratch in
+        try await SmallShopSnapshot.with { scratch in
             try (Data("# donn".utf8) + [0xE9] + Data("es\n".utf8)).write(to: URL(filePath: scratch.path("text")))
             let result = try await scratch.run(line, exits: 1)
             #expect((result.output + result.errors).contains("is not UTF-8 text"), result.transcript)
@@ -196,7 +197,7 @@ struct BadInputTests {
     }
 
     @Test func `settings and playbooks may begin with a byte-order mark`() async throws {
-        try await SmallShop.with { scratch in
+        try await SmallShopSnapshot.with { scratch in
             try scratch.configure("\u{FEFF}cluster: shop")
             try scratch.write("\u{FEFF}name: q\nsteps: [{name: a, run: b}]\n", to: "q.yaml")
             try await scratch.run("\(Self.shop) --playbook q.yaml")
@@ -204,7 +205,7 @@ struct BadInputTests {
     }
 
     @Test func `a result for which there is no room is one line and a failure`() async throws {
-        try await SmallShop.with { scratch in
+        try await SmallShopSnapshot.with { scratch in
             try await scratch.tool.shell(#""$0" playbook show patch.yaml > /dev/full"#).ends(.exited(1))
                 .complains("No space left on device")
         }
@@ -212,10 +213,10 @@ struct BadInputTests {
 
     @Test(arguments: [["--pace", "wave"], []])
     func `nodes are not drained ahead where waves wait for each other`(pace: [String]) throws {
-        var settings = SiteSettings.default
+        var settings = Settings.default
         if pace.isEmpty { settings.policy.pace = .wave }
-        let options = try RuleOptions.parse(pace + ["--drain-ahead", "2"])
-        let refusal = #expect(throws: CommandFailure.self) {
+        let options = try RunExecutionOptions.parse(pace + ["--drain-ahead", "2"])
+        let refusal = #expect(throws: CommandError.self) {
             try options.rules(over: settings, from: Instant(milliseconds: 0))
         }
         #expect(refusal?.code == .usage)
@@ -242,10 +243,12 @@ struct BadInputTests {
         options: String,
         clue: String?
     ) throws {
-        let settings = try SiteSettings.load(file: "e.yaml", text: text)
-        let (idle, site) = (try TableOptions<PlanFlags>.parse(options.words).systemOptions, try SiteOptions.parse([]))
+        let settings = try Settings.load(file: "e.yaml", text: text)
+        let (idle, site) = (
+            try TableDrivenPolicyFlags<PlanFlagScope>.parse(options.words).systemOptions, try ClusterOptions.parse([])
+        )
         guard let clue else { return try site.requireEffect(of: idle, settings) }
-        let refusal = try #require(throws: CommandFailure.self) { try site.requireEffect(of: idle, settings) }
+        let refusal = try #require(throws: CommandError.self) { try site.requireEffect(of: idle, settings) }
         #expect(refusal.description.hasPrefix("\(options.words[0]): ") && refusal.description.contains(clue))
         #expect(refusal.code == .usage)
     }

@@ -1,10 +1,12 @@
 import Simulation
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// A step ends well, and leaves a node that is Ready but cannot start pods.
     struct BrokenNodeTests {
-        private func breakFirstNode(of site: Site) async throws -> (node: String, result: Tool.Result) {
+        private func breakFirstNode(
+            of site: SSHClusterFixture
+        ) async throws -> (node: String, result: EvenkeelProcess.CommandOutput) {
             try site.configure("timeouts: {nodeReady: 2s}")
             try await site.plan("--max-out 1")
             var broken = ""
@@ -19,7 +21,7 @@ extension Processes {
         }
 
         @Test func `the probe pod keeps the node cordoned, and the run goes on after the repair`() async throws {
-            try await Site.with(script: Site.waiting) { site in
+            try await SSHClusterFixture.with(script: SSHClusterFixture.waiting) { site in
                 let (node, result) = try await breakFirstNode(of: site)
                 result.omits("uncordoned")
                 #expect(await site.pods(on: node).isEmpty)
@@ -30,14 +32,14 @@ extension Processes {
         }
 
         @Test func `without the right to create pods, the first pod finds it, and starts elsewhere`() async throws {
-            var cluster = Site.cluster()
+            var cluster = SSHClusterFixture.cluster()
             cluster.faults.forbidsPodCreation = true
-            try await Site.with(script: Site.waiting, cluster: cluster) { site in
+            try await SSHClusterFixture.with(script: SSHClusterFixture.waiting, cluster: cluster) { site in
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     // The kubelets report often, so that the run does not have to wait a minute for each node.
                     group.addTask {
                         while true {
-                            for node in Site.workers { await site.setReady(node, true) }
+                            for node in SSHClusterFixture.workers { await site.setReady(node, true) }
                             try await Task.sleep(for: .milliseconds(300))
                         }
                     }
@@ -52,12 +54,12 @@ extension Processes {
         }
 
         @Test func `a node outside the plan that turns NotReady is in the log and in the report`() async throws {
-            try await Site.planned(script: Site.waiting) { site in
-                try await site.whileStepWaits { _ in await site.setReady(Site.bystander, false) }
-                    .says("\(Site.bystander): turned NotReady: container runtime network not ready")
-                    .prints("NotReady outside their maintenance: \(Site.bystander)")
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
+                try await site.whileStepWaits { _ in await site.setReady(SSHClusterFixture.bystander, false) }
+                    .says("\(SSHClusterFixture.bystander): turned NotReady: container runtime network not ready")
+                    .prints("NotReady outside their maintenance: \(SSHClusterFixture.bystander)")
                 let periods = try await site.run("report --output json").json.at("nodesNotReady")
-                #expect(periods.array?.map { $0.at("node").string } == [Site.bystander])
+                #expect(periods.array?.map { $0.at("node").string } == [SSHClusterFixture.bystander])
             }
         }
     }

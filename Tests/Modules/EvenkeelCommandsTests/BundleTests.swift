@@ -1,12 +1,12 @@
 import Foundation
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// An order that comes with packages and images, at a site that cannot fetch any.
     struct BundleTests {
         /// A playbook with one file for each node, and one whose path is an input. Its order is in `1.bundle`.
-        private static func with(_ body: (Site) async throws -> Void) async throws {
-            try await Site.with { site in
+        private static func with(_ body: (SSHClusterFixture) async throws -> Void) async throws {
+            try await SSHClusterFixture.with { site in
                 let playbook = """
                     name: bring
                     inputs:
@@ -28,7 +28,9 @@ extension Processes {
                               echo "$NODE" >>"$SERVICED"
                     """
                 try site.scratch.write(playbook, to: "vendor/count.yaml")
-                for node in Site.workers { try site.scratch.write(node + "\n", to: "vendor/tools/\(node)") }
+                for node in SSHClusterFixture.workers {
+                    try site.scratch.write(node + "\n", to: "vendor/tools/\(node)")
+                }
                 try site.scratch.write("packages\n", to: "vendor/packages.tar")
                 try await site.takeOrders()
                 let options = "--selector role!=bystander --input BUNDLE=vendor/packages.tar"
@@ -47,7 +49,7 @@ extension Processes {
                 try site.scratch.move("1.order", to: "orders/1.order")
                 try await site.look().says("carry it in a bundle")
                 try site.scratch.move("1.bundle", to: "orders/1.bundle")
-                try await site.finish(Site.look)
+                try await site.finish(SSHClusterFixture.look)
                 #expect(try site.scratch.names(in: "state/agent").filter { $0.hasPrefix("files-") } == [])
             }
         }

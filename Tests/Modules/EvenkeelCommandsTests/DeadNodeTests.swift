@@ -4,18 +4,18 @@ import Simulation
 import Subprocess
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// A node whose machine is dead, drained by `evenkeel drain --powered-off` and `--off-check`.
     struct DeadNodeTests {
         private static let taint = "node.kubernetes.io/out-of-service"
         private let drain = "drain worker-1 --powered-off worker-1"
 
         /// A practice site whose `worker-1` has been cut off for long; `body` gets the pods on it.
-        private func withDeadNode(_ body: (PracticeSite, [String]) async throws -> Void) async throws {
-            var cluster = Site.cluster(now: Site.now + .seconds(-400))
+        private func withDeadNode(_ body: (APIOnlyFixture, [String]) async throws -> Void) async throws {
+            var cluster = SSHClusterFixture.cluster(now: SSHClusterFixture.now + .seconds(-400))
             // Each kubelet has reported once.
             cluster.advance(to: cluster.now + .seconds(330))
-            try await PracticeSite.with(cluster: cluster.losing("worker-1")) { site in
+            try await APIOnlyFixture.with(cluster: cluster.losing("worker-1")) { site in
                 let pods = await site.pods(on: "worker-1")
                 try #require(!pods.isEmpty)
                 try await body(site, pods)
@@ -77,7 +77,7 @@ extension Processes {
         private static let silent = "255.255.255.255"
 
         /// Writes settings by which the machine of `worker-1` is at this host.
-        private func place(at host: String, _ site: PracticeSite) async throws {
+        private func place(at host: String, _ site: APIOnlyFixture) async throws {
             try await site.shell("touch known_hosts; test -e id || ssh-keygen -q -t ed25519 -N '' -f id")
             let login = "ssh: {knownHosts: known_hosts, identity: id, user: ops, port: 9}\n"
             try site.scratch.write(login, to: "evenkeel.yaml")
@@ -133,16 +133,16 @@ extension Processes {
         }
 
         /// As a drain leaves `worker-1` that is killed before the machine comes back.
-        private func leaveMarked(_ site: PracticeSite, by owner: JSONValue? = nil) async throws {
+        private func leaveMarked(_ site: APIOnlyFixture, by owner: FakeAPIJSONValue? = nil) async throws {
             try await site.run("cordon worker-1")
             let person = try #require(await site.annotations(of: "worker-1")["evenkeel.io/cordoned-by"])
-            let taint: JSONValue = ["key": .string(Self.taint), "value": "nodeshutdown", "effect": "NoExecute"]
+            let taint: FakeAPIJSONValue = ["key": .string(Self.taint), "value": "nodeshutdown", "effect": "NoExecute"]
             await site.annotate("worker-1", ["evenkeel.io/out-of-service-by": owner ?? person])
             await site.patch("worker-1", ["spec": ["taints": [taint]]])
         }
 
         @Test func `uncordon removes a killed drain's taint, cordon or not, and names that of others`() async throws {
-            try await PracticeSite.with { site in
+            try await APIOnlyFixture.with { site in
                 try await leaveMarked(site)
                 try await site.run("doctor", exits: nil).prints("out-of-service-taint")
                 try await site.run("uncordon worker-1")
@@ -165,8 +165,8 @@ extension Processes {
                 "evenkeel.io/cordoned-by": "run-1", "evenkeel.io/kept-from-scale-down": "true",
                 "karpenter.sh/do-not-disrupt": "true", "cluster-autoscaler.kubernetes.io/scale-down-disabled": "true",
             ]
-            try await PracticeSite.with { site in
-                await site.annotate("worker-1", JSONValue(marks))
+            try await APIOnlyFixture.with { site in
+                await site.annotate("worker-1", FakeAPIJSONValue(marks))
                 try await site.run("uncordon worker-1").prints("the marks that run-1 left on it are removed")
                 let left = await site.annotations(of: "worker-1")
                 #expect(marks.keys.allSatisfy { left[$0] == nil })

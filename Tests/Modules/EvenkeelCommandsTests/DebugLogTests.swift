@@ -3,7 +3,7 @@ import Simulation
 import TestSupport
 import Testing
 
-extension Scratch {
+extension ScratchFolder {
     /// Expects an entry of the file `debug.log` that contains all of these texts.
     func expectLogEntry(_ texts: String..., sourceLocation: SourceLocation = #_sourceLocation) {
         let isLogged = lines("debug.log").contains { line in texts.allSatisfy { line.contains($0) } }
@@ -11,7 +11,7 @@ extension Scratch {
     }
 }
 
-extension Processes {
+extension EndToEndTests {
     /// `--debug` and `--log-file`, with the real program.
     struct DebugLogTests {
         private static func isEntry(_ line: some StringProtocol) -> Bool {
@@ -19,7 +19,7 @@ extension Processes {
         }
 
         @Test func `the log changes no output, and its file is private and appended to`() async throws {
-            try await PracticeSite.with { site in
+            try await APIOnlyFixture.with { site in
                 let plain = try await site.run("lock show --output json")
                 let debug = try await site.run("--debug lock show --output json").says("kubernetes request method=GET")
                 #expect(debug.output == plain.output)
@@ -39,7 +39,7 @@ extension Processes {
         }
 
         @Test func `a log file that cannot be written stops the command before it changes anything`() async throws {
-            try await PracticeSite.with { site in
+            try await APIOnlyFixture.with { site in
                 try await site.run("cordon worker-1 --log-file missing/log", exits: 64)
                     .complains("--log-file missing/log: cannot be written")
                 #expect(await site.cordoned() == [])
@@ -47,7 +47,7 @@ extension Processes {
         }
 
         @Test func `a retry is logged with its attempt, its delay and its cause`() async throws {
-            try await PracticeSite.with { site in
+            try await APIOnlyFixture.with { site in
                 await site.server.withCluster { ($0.faults.overloadRetryAfter, $0.faults.overloadedRequests) = (1, 1) }
                 try await site.run("lock show --log-file debug.log")
                 site.scratch.expectLogEntry("kubernetes request method=GET", "status=429 duration=")
@@ -56,14 +56,16 @@ extension Processes {
         }
 
         @Test func `a dropped error is logged with its file and line`() async throws {
-            try await Scratch.with { scratch in
-                try await Tool(folder: scratch.folder).run("status --log-file debug.log".words).omits("dropped")
+            try await ScratchFolder.with { scratch in
+                try await EvenkeelProcess(folder: scratch.folder).run("status --log-file debug.log".words).omits(
+                    "dropped"
+                )
                 scratch.expectLogEntry("error dropped at=", ".swift:", "No such file or directory")
             }
         }
 
         @Test func `a run on a terminal draws no live table between the lines of the log`() async throws {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 let command = #"env -u NO_COLOR TERM=xterm script -qefc "$0 run plan.json OPTION >/dev/null" screen"#
                 let cursorMove = #/\x1B\[[0-9]*[AJK]/#
                 try await site.shell(command.replacing("OPTION", with: "--log-file debug.log"))
@@ -76,7 +78,7 @@ extension Processes {
         }
 
         @Test func `the runs that maintain starts log too, and a failure keeps its reason`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.configure(
                     """
                     maintenance:
@@ -97,14 +99,14 @@ extension Processes {
             let script = """
                 echo "hunter2-output $TOKEN" >&2 # hunter2-script
                 test -e "$SERVICED.failed" || { touch "$SERVICED.failed"; exit 3; }
-                \(Site.counting)
+                \(SSHClusterFixture.counting)
                 """
-            let answer: WebServer.Script = { asked in
+            let answer: TestWebServer.ResponseScript = { asked in
                 if asked.path.contains("/hook/") { return .text("hunter2-response", status: 500) }
                 return .text(#"{"status":"success","data":{"resultType":"scalar","result":[1,"0"]},"x":"hunter2"}"#)
             }
-            try await Site.with(script: script) { site in
-                try await WebServer.serve(answer) { web in
+            try await SSHClusterFixture.with(script: script) { site in
+                try await TestWebServer.serve(answer) { web in
                     let url = "http://hunter2-user:hunter2-password@127.0.0.1:\(web.port)/hunter2-path"
                     try site.requireToken("hunter2-input")
                     try site.scratch.replace("    timeout:", with: "    retries: 1\n    timeout:", in: "count.yaml")
@@ -149,13 +151,16 @@ extension Processes {
         }
 
         /// Puts TLS in front of the API server while `body` runs, because Evenkeel sends a token only over TLS.
-        private static func requiringToken(_ token: String, _ site: Site, _ body: () async throws -> Void) async throws
-        {
+        private static func requiringToken(
+            _ token: String,
+            _ site: SSHClusterFixture,
+            _ body: () async throws -> Void
+        ) async throws {
             try await site.shell(
                 "openssl req -x509 -newkey ed25519 -nodes -subj /CN=api -addext subjectAltName=IP:127.0.0.1 -keyout tls.key -out tls.crt"
             )
             let address = "\(try await site.server.address)"
-            let front = TLSFront(certificate: try site.scratch.text("tls.crt"), key: try site.scratch.text("tls.key"))
+            let front = TLSProxy(certificate: try site.scratch.text("tls.crt"), key: try site.scratch.text("tls.key"))
             try await front.serve(to: try #require(URL(string: address)?.port)) { port in
                 await site.server.withCluster { $0.options.bearerToken = token }
                 let secure = #""https://127.0.0.1:\#(port)", certificate-authority: tls.crt"#

@@ -5,7 +5,7 @@ import Testing
 /// The first thing that people try.
 struct DemoTests {
     @Test(.thorough) func `the demo keeps its promise, and leaves only the record that was asked for`() async throws {
-        try await Scratch.with { scratch in
+        try await ScratchFolder.with { scratch in
             try await scratch.run("demo --keep record")
                 .says("see the run in a browser: http://127.0.0.1:", "The record is kept: evenkeel report --state-dir ")
             try await scratch.run("report --state-dir record --output html").prints("worker-4")
@@ -14,10 +14,12 @@ struct DemoTests {
     }
 
     @Test func `a folder whose run is still open is refused before a cluster begins`() async throws {
-        try await Scratch.with { scratch in
+        try await ScratchFolder.with { scratch in
             let paused = Project.file("Tests/Fixtures/Released/aedf5816/paused")
             try FileManager.default.copyItem(atPath: paused.path, toPath: scratch.path("record"))
-            try await scratch.run("demo --keep record", exits: 64).says("name another folder").omits("simulated cluster")
+            try await scratch.run("demo --keep record", exits: 64).says("name another folder").omits(
+                "simulated cluster"
+            )
         }
     }
 }

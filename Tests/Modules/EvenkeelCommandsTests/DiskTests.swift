@@ -4,7 +4,7 @@ import Subprocess
 import TestSupport
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// Real disks that fill up or fail, under the real program.
     struct DiskTests {
         /// Mounting takes more than being root: a container may lack `CAP_SYS_ADMIN`, bit 21 of the effective ones.
@@ -15,17 +15,17 @@ extension Processes {
             return bits & (1 << 21) != 0 && FileManager.default.fileExists(atPath: "/dev/loop-control")
         }()
 
-        enum Trouble: CaseIterable, Sendable {
+        enum DiskFault: CaseIterable, Sendable {
             /// Somebody else's file takes all the room there is.
             case full
             /// The file system finds an error of its disk, and turns itself read-only.
             case readOnly
         }
 
-        @Test(.enabled(if: canMount), arguments: Thoroughness.cases(1, among: Trouble.allCases))
-        func `The disk is full or read-only`(trouble: Trouble) async throws {
-            try await Site.planned(isBystanderCordoned: true) { site in
-                try await Disk.with(site.scratch, at: "state") { disk in
+        @Test(.enabled(if: canMount), arguments: TestThoroughness.cases(1, among: DiskFault.allCases))
+        func `The disk is full or read-only`(trouble: DiskFault) async throws {
+            try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
+                try await LoopbackDisk.with(site.scratch, at: "state") { disk in
                     var shown: [String] = []
                     var isBroken = false
                     let failed = try await site.tool.run(["run", "plan.json", "--verbose"]) { line in
@@ -46,7 +46,7 @@ extension Processes {
                             "\(last)"
                         )
                     }
-                    for node in await site.cordoned() where node != Site.bystander {
+                    for node in await site.cordoned() where node != SSHClusterFixture.bystander {
                         #expect(last.contains(node), "\(node) is cordoned, and nobody says so: \(last)")
                     }
                     try await disk.recover()
@@ -62,8 +62,8 @@ extension Processes {
 
         @Test(.enabled(if: canMount))
         func `a state folder that cannot be written is refused before anything is done`() async throws {
-            try await Site.planned { site in
-                try await Disk.with(site.scratch, at: "state") { disk in
+            try await SSHClusterFixture.planned { site in
+                try await LoopbackDisk.with(site.scratch, at: "state") { disk in
                     try await disk.suffer(.readOnly)
                     try await site.run("run plan.json --quiet", exits: 1).complains("/state")
                     await site.expectServiced([])
@@ -76,12 +76,16 @@ extension Processes {
 }
 
 /// A small file system of its own, on a loop device.
-private struct Disk {
-    private let scratch: Scratch
+private struct LoopbackDisk {
+    private let scratch: ScratchFolder
     private let folder: String
 
-    static func with(_ scratch: Scratch, at name: String, _ body: (Disk) async throws -> Void) async throws {
-        let disk = Disk(scratch: scratch, folder: try scratch.makeFolder(name).folder)
+    static func with(
+        _ scratch: ScratchFolder,
+        at name: String,
+        _ body: (LoopbackDisk) async throws -> Void
+    ) async throws {
+        let disk = LoopbackDisk(scratch: scratch, folder: try scratch.makeFolder(name).folder)
         try await disk.shell("truncate -s 12M disk.img && mkfs.ext4 -q -F -m 0 disk.img")
         try await disk.mount()
         do { try await body(disk) } catch {
@@ -93,7 +97,7 @@ private struct Disk {
 
     private func mount() async throws { try await shell("mount -o loop,errors=remount-ro disk.img \"$0\"") }
 
-    func suffer(_ trouble: Processes.DiskTests.Trouble) async throws {
+    func suffer(_ trouble: EndToEndTests.DiskTests.DiskFault) async throws {
         switch trouble {
         case .full: try await shell("dd if=/dev/zero of=\"$0/others\" bs=4k status=none 2>/dev/null || true")
         // What an unreadable block does: the kernel takes it for one.
@@ -115,7 +119,11 @@ private struct Disk {
 
     /// Runs a line of shell in the scratch folder; `$0` is where the disk is mounted.
     private func shell(_ script: String) async throws {
-        let tool = Tool(folder: scratch.folder, variables: ["PATH": "/usr/sbin:/usr/bin"], program: "/bin/sh")
+        let tool = EvenkeelProcess(
+            folder: scratch.folder,
+            variables: ["PATH": "/usr/sbin:/usr/bin"],
+            program: "/bin/sh"
+        )
         let result = try await tool.run(["-c", script, folder])
         try #require(result.status == .exited(0), result.transcript)
     }

@@ -14,7 +14,7 @@ struct DocumentedCommandTests {
         // one with the most options, and all of them in `make conformance`.
         var taken: Set<String> = []
         for line in lines.sorted(by: { $0.options.count > $1.options.count }) {
-            guard taken.insert(Thoroughness.isWanted ? line.text : line.command).inserted else { continue }
+            guard taken.insert(TestThoroughness.isWanted ? line.text : line.command).inserted else { continue }
             do {
                 _ = try Evenkeel.parseAsRoot(Array(line.words.dropFirst()))
             } catch  where Evenkeel.exitCode(for: error).isSuccess {
@@ -32,8 +32,8 @@ struct DocumentedCommandTests {
         }
         let lines = try Self.linesOfPages() + Self.linesOfPlaybooks() + Self.mentions() + examples
         let helps = try Dictionary(
-            uniqueKeysWithValues: Golden.names(startingWith: "help-").map { name in
-                (name, try String(contentsOf: Golden.folder().appending(path: name), encoding: .utf8))
+            uniqueKeysWithValues: GoldenFile.names(startingWith: "help-").map { name in
+                (name, try String(contentsOf: GoldenFile.folder().appending(path: name), encoding: .utf8))
             }
         )
         for line in lines {

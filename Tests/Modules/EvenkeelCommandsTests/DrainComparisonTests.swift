@@ -6,24 +6,24 @@ import Testing
 private let kubectlPath = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":")
     .map { "\($0)/kubectl" }.first { FileManager.default.isExecutableFile(atPath: $0) }
 
-extension Processes {
+extension EndToEndTests {
     /// A node with 100 pods under 20 budgets, drained by `evenkeel drain` and by `kubectl drain`; with `make soak` only,
     /// where kubectl is installed.
-    @Suite(.enabled(if: Soak.runs > 0 && kubectlPath != nil, "set EVENKEEL_SOAK, and install kubectl"))
+    @Suite(.enabled(if: SoakTestSettings.runs > 0 && kubectlPath != nil, "set EVENKEEL_SOAK, and install kubectl"))
     struct DrainComparisonTests {
         private static let node = "full"
 
         /// Five pods of each of 20 apps, all on one node, and a budget that lets one of each go at a time.
-        private static func cluster() -> PracticeCluster {
-            var options = PracticeOptions()
+        private static func cluster() -> FakeKubernetes {
+            var options = FakeKubernetesOptions()
             options.startDelay = .milliseconds(200) ... .milliseconds(600)
             options.readyDelay = .milliseconds(200) ... .milliseconds(600)
             options.stopDelay = .milliseconds(500) ... .milliseconds(1500)
-            var cluster = PracticeCluster(seed: 5, startingAt: Site.now, options: options)
+            var cluster = FakeKubernetes(seed: 5, startingAt: SSHClusterFixture.now, options: options)
             cluster.create(.node(name: node, zone: "a"))
             for app in 0..<20 {
                 let name = "app\(app)"
-                cluster.create(.deployment("shop", name, replicas: 5, pod: PracticePod(cpu: "10m", memory: "16Mi")))
+                cluster.create(.deployment("shop", name, replicas: 5, pod: FakePodTemplate(cpu: "10m", memory: "16Mi")))
                 cluster.create(.budget("shop", name, maxUnavailable: 1))
             }
             cluster.settle()
@@ -32,10 +32,11 @@ extension Processes {
             return cluster
         }
 
-        private func drain(_ body: (PracticeSite) async throws -> Void) async throws -> (time: Duration, requests: Int)
-        {
+        private func drain(
+            _ body: (APIOnlyFixture) async throws -> Void
+        ) async throws -> (time: Duration, requests: Int) {
             var figures = (time: Duration.zero, requests: 0)
-            try await PracticeSite.with(cluster: Self.cluster()) { site in
+            try await APIOnlyFixture.with(cluster: Self.cluster()) { site in
                 #expect(await site.pods(on: Self.node).count == 100)
                 let before = await site.server.withCluster { $0.requestCount }
                 let start = ContinuousClock.now
@@ -51,7 +52,7 @@ extension Processes {
             let ours = try await drain { try await $0.run("drain \(Self.node)") }
             let theirs = try await drain { site in
                 let home = site.scratch.folder
-                let kubectl = Tool(folder: home, variables: ["HOME": home], program: kubectlPath)
+                let kubectl = EvenkeelProcess(folder: home, variables: ["HOME": home], program: kubectlPath)
                 let options = "--kubeconfig kubeconfig --ignore-daemonsets --delete-emptydir-data"
                 try await kubectl.run("drain \(Self.node) \(options)".words).ends(.exited(0))
             }

@@ -4,7 +4,7 @@ import Simulation
 import TestSupport
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// `evenkeel drain`, `cordon`, `uncordon` and `lock` as processes against the practice API.
     struct DrainTests {
         @Test
@@ -12,7 +12,7 @@ extension Processes {
             `a dry run tells each pod's fate, and a drain leaves an empty node in the person's name and whole workloads`()
             async throws
         {
-            try await PracticeSite.with { site in
+            try await APIOnlyFixture.with { site in
                 await site.setServerVersion(Version(major: 1, minor: 36, patch: 0))
                 for command in ["cordon", "drain", "uncordon"] {
                     try await site.run("\(command) worker-9", exits: 64).says("worker-9")
@@ -32,13 +32,15 @@ extension Processes {
                 #expect(owner?.hasPrefix("ops@") == true)
                 let web = await site.send("GET", "/apis/apps/v1/namespaces/shop/deployments/web")
                 #expect(web.at("status.readyReplicas") == 3)
-                #expect(await site.send("GET", Site.lease).at("spec.holderIdentity").string?.isEmpty != false)
+                #expect(
+                    await site.send("GET", SSHClusterFixture.lease).at("spec.holderIdentity").string?.isEmpty != false
+                )
                 #expect(await !site.writes().contains { $0.hasSuffix("/status") }, "no conditions before 1.37")
             }
         }
 
         @Test func `a report lists a drain by hand as work, and how long the node was out of service`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 for line in ["drain worker-2", "uncordon worker-2", "cordon worker-3", "uncordon worker-3"] {
                     try await site.run("\(line) --state-dir state")
                 }
@@ -51,14 +53,14 @@ extension Processes {
         }
 
         @Test func `an obstacle is named before anything is touched, and a waiver answers for it`() async throws {
-            let bare: JSONValue = [
+            let bare: FakeAPIJSONValue = [
                 "apiVersion": "v1", "kind": "Pod", "metadata": ["name": "debug", "namespace": "shop"],
                 "spec": ["nodeName": "worker-1", "containers": [["name": "c", "image": "i"]]],
             ]
-            try await PracticeSite.with { site in
-                await site.send("PATCH", Site.databaseBudget, ["spec": ["maxUnavailable": 0]])
+            try await APIOnlyFixture.with { site in
+                await site.send("PATCH", SSHClusterFixture.databaseBudget, ["spec": ["maxUnavailable": 0]])
                 try await site.run("drain worker-1 --dry-run", exits: 3).prints("data/postgres", "To do first")
-                await site.send("PATCH", Site.databaseBudget, ["spec": ["maxUnavailable": 1]])
+                await site.send("PATCH", SSHClusterFixture.databaseBudget, ["spec": ["maxUnavailable": 1]])
                 await site.send("POST", "/api/v1/namespaces/shop/pods", bare)
                 try await site.run("drain worker-1", exits: 3).prints("shop/debug", "BLOCKED")
                 #expect(await site.cordoned().isEmpty)
@@ -69,8 +71,8 @@ extension Processes {
         }
 
         /// Somebody's finalizer holds a pod of `worker-1`, which `body` gets.
-        private func withHeldPod(_ body: (PracticeSite, String) async throws -> Void) async throws {
-            try await PracticeSite.with { site in
+        private func withHeldPod(_ body: (APIOnlyFixture, String) async throws -> Void) async throws {
+            try await APIOnlyFixture.with { site in
                 let pod = try #require(await site.pods(on: "worker-1").first { $0.hasPrefix("cart") })
                 await site.hold(pod)
                 try await body(site, pod)
@@ -86,7 +88,7 @@ extension Processes {
         }
 
         @Test func `a cordon is undone by its owner only, and one that a drain finds stays nobody's`() async throws {
-            try await PracticeSite.with { site in
+            try await APIOnlyFixture.with { site in
                 await site.cordon("worker-1")
                 try await site.run("drain worker-1")
                 #expect(await site.pods(on: "worker-1").isEmpty)
@@ -105,14 +107,14 @@ extension Processes {
         }
 
         @Test func `while another run has the cluster nothing is changed, until its lock is broken`() async throws {
-            let now = "\(Site.now)".replacing("Z", with: "000Z")
-            let lease: JSONValue = [
+            let now = "\(SSHClusterFixture.now)".replacing("Z", with: "000Z")
+            let lease: FakeAPIJSONValue = [
                 "apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": ["name": "evenkeel"],
                 "spec": [
                     "holderIdentity": "run-7 kim@desk 60ca276c", "leaseDurationSeconds": 3600, "renewTime": "\(now)",
                 ],
             ]
-            try await PracticeSite.with { site in
+            try await APIOnlyFixture.with { site in
                 await site.send("POST", "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases", lease)
                 try await site.run("lock show", exits: nil).prints("run-7 kim@desk 60ca276c has the cluster")
                 for command in ["cordon", "drain"] { try await site.run("\(command) worker-1", exits: 1).says("run-7") }
@@ -130,7 +132,7 @@ extension Processes {
             try await withHeldPod { site, _ in
                 async let drain = site.run("drain worker-1 --timeout 60s", exits: 1)
                 while await site.cordoned().isEmpty { try await Task.sleep(for: .milliseconds(10)) }
-                await site.send("PATCH", Site.lease, ["spec": ["holderIdentity": "run-thief"]])
+                await site.send("PATCH", SSHClusterFixture.lease, ["spec": ["holderIdentity": "run-thief"]])
                 try await drain.says("run-thief")
                 #expect(await site.cordoned() == ["worker-1"])
             }

@@ -1,21 +1,21 @@
 import Simulation
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// `evenkeel drain --delete-node` beside three real members of etcd.
     struct EtcdMemberTests {
         private let drain = "drain cp-3 --powered-off cp-3 --delete-node"
         private let removal = "removed through cp-1; 2 are left"
 
         /// The cluster has not heard of `cp-3` for long.
-        private func withMembers(_ body: (PracticeSite, EtcdMembers) async throws -> Void) async throws {
-            var cluster = Site.cluster()
-            for (index, address) in EtcdMembers.addresses.enumerated() {
+        private func withMembers(_ body: (APIOnlyFixture, LocalEtcdCluster) async throws -> Void) async throws {
+            var cluster = SSHClusterFixture.cluster()
+            for (index, address) in LocalEtcdCluster.addresses.enumerated() {
                 let labels = ["node-role.kubernetes.io/control-plane": ""]
                 cluster.create(.node(name: "cp-\(index + 1)", labels: labels, address: address))
             }
-            try await PracticeSite.with(cluster: cluster.losing("cp-3")) { site in
-                try await EtcdMembers.with(site.scratch) { try await body(site, $0) }
+            try await APIOnlyFixture.with(cluster: cluster.losing("cp-3")) { site in
+                try await LocalEtcdCluster.with(site.scratch) { try await body(site, $0) }
             }
         }
 

@@ -4,14 +4,14 @@ import Subprocess
 import TestSupport
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// `evenkeel exec` and `evenkeel facts` as processes against a real sshd, without a cluster.
     struct ExecTests {
         private static let addresses = (1...3).map { "127.0.79.\($0)" }
 
         /// A folder with a server for three machines, its keys and a hosts file.
-        private struct Rack: Workplace {
-            let scratch: Scratch
+        private struct SSHHostsFixture: CommandWorkspace {
+            let scratch: ScratchFolder
             let port: Int
 
             var login: String {
@@ -21,11 +21,11 @@ extension Processes {
             var jump: String { "\(NSUserName())@127.0.79.1:\(port)" }
         }
 
-        private func withRack(_ body: (Rack) async throws -> Void) async throws {
-            try await Scratch.with { scratch in
+        private func withRack(_ body: (SSHHostsFixture) async throws -> Void) async throws {
+            try await ScratchFolder.with { scratch in
                 try scratch.write("# the rack\n\n" + Self.addresses.joined(separator: "\n") + "\n", to: "hosts")
-                try await SSHServer.with(scratch, addresses: Self.addresses) {
-                    try await body(Rack(scratch: scratch, port: $0.port))
+                try await TestSSHServer.with(scratch, addresses: Self.addresses) {
+                    try await body(SSHHostsFixture(scratch: scratch, port: $0.port))
                 }
             }
         }

@@ -7,7 +7,7 @@ import Testing
 /// What people do before their first plan: `evenkeel init`, `doctor` and `completion`.
 struct FirstStepsTests {
     @Test func `the settings that init writes are enough to plan and to log in`() async throws {
-        try await Site.with { site in
+        try await SSHClusterFixture.with { site in
             try site.scratch.remove("evenkeel.yaml")
             let login = "--user \(NSUserName()) --port \(site.port) --identity client_key --known-hosts known_hosts"
             let written = try await site.run("init --kubeconfig kubeconfig \(login)")
@@ -24,12 +24,12 @@ struct FirstStepsTests {
     }
 
     @Test func `the doctor finds nothing where all is well, and names what is broken with a fix`() async throws {
-        try await PracticeSite.with { site in
+        try await APIOnlyFixture.with { site in
             let bill = try await site.run("doctor --output json").json
             #expect(bill.at("nodes") == 5 && bill.at("checksPassed").figure > 0)
             #expect(!bill.at("findings.severity").strings.contains("broken"))
             #expect(await site.writes().isEmpty)
-            await site.send("PATCH", Site.databaseBudget, ["spec": ["maxUnavailable": 0]])
+            await site.send("PATCH", SSHClusterFixture.databaseBudget, ["spec": ["maxUnavailable": 0]])
             await site.server.withCluster { $0.setReady(node: "worker-5", false) }
             try await site.run("doctor", exits: 1)
                 .prints("data/postgres", "impossible-budget", "worker-5", "node-not-ready", "fix:", "broken")
@@ -37,7 +37,7 @@ struct FirstStepsTests {
     }
 
     @Test func `the doctor names what has to change before the next releases of Kubernetes`() async throws {
-        try await Site.with { site in
+        try await SSHClusterFixture.with { site in
             try await site.run("doctor", exits: nil).prints("ready for 1.37; 1 thing has to change before 1.38")
             // One of the site's nodes does not answer over SSH.
             try await site.run("doctor --ssh", exits: nil).prints("not fully checked for 1.37", "worker-5 over SSH")
@@ -62,6 +62,6 @@ struct FirstStepsTests {
                 _evenkeel evenkeel pla evenkeel
                 echo "${COMPREPLY[@]}"'
             """#
-        try await Scratch.with { try await $0.shell(script).prints(exactly: "plan playbook\n") }
+        try await ScratchFolder.with { try await $0.shell(script).prints(exactly: "plan playbook\n") }
     }
 }

@@ -10,7 +10,7 @@ import Testing
 @testable import EvenkeelCommands
 @testable import Monitoring
 
-extension Processes {
+extension EndToEndTests {
     /// Gates and webhooks against a server that lives.
     struct GateServerTests {
         private typealias Kind = GateSettings.Kind
@@ -21,12 +21,12 @@ extension Processes {
         }
 
         private static func obstacle(_ kind: GateSettings.Kind) async throws -> String? {
-            try await SystemGates().obstacle(at: GateSettings(name: "gate", kind: kind), variables: [:], in: nil)
+            try await LiveGateChecker().obstacle(at: GateSettings(name: "gate", kind: kind), variables: [:], in: nil)
         }
 
         @Test(arguments: [(200, true), (302, true), (404, false), (503, false)])
         func `an HTTP gate is open where the page answers well`(status: Int, isOpen: Bool) async throws {
-            try await WebServer.serve { server in
+            try await TestWebServer.serve { server in
                 server.answer(status: status)
                 let obstacle = try await Self.obstacle(.http("\(server.url)/healthz"))
                 #expect((obstacle == nil) == isOpen, "\(obstacle ?? "")")
@@ -37,7 +37,7 @@ extension Processes {
 
         @Test func `a TCP gate is open while somebody listens, and says that nobody does`() async throws {
             var port = 0
-            try await WebServer.serve { server in
+            try await TestWebServer.serve { server in
                 port = server.port
                 let obstacle = try await Self.obstacle(.tcp(host: "127.0.0.1", port: port))
                 #expect(obstacle == nil)
@@ -48,7 +48,7 @@ extension Processes {
             #expect(silent != nil)
         }
 
-        struct Answer: Sendable {
+        struct PrometheusGateCase: Sendable {
             var body: String
             var below: Double?
             var above: Double?
@@ -57,19 +57,19 @@ extension Processes {
         }
 
         static let answers = [
-            Answer(body: vector("0.4"), below: 1),
-            Answer(body: vector("0.4", "3"), below: 1, clue: "3.0, not below 1.0"),
-            Answer(body: vector("12"), above: 10),
-            Answer(body: vector("9"), above: 10, clue: "9.0, not above 10.0"),
-            Answer(body: vector("NaN"), below: 1, clue: "no number"),
-            Answer(body: vector(), below: 1, clue: "no value"),
-            Answer(body: #"{"data":{"resultType":"scalar","result":[1795413600,"0.2"]}}"#, below: 1),
-            Answer(body: "<html>", below: 1, clue: "no instant vector"),
+            PrometheusGateCase(body: vector("0.4"), below: 1),
+            PrometheusGateCase(body: vector("0.4", "3"), below: 1, clue: "3.0, not below 1.0"),
+            PrometheusGateCase(body: vector("12"), above: 10),
+            PrometheusGateCase(body: vector("9"), above: 10, clue: "9.0, not above 10.0"),
+            PrometheusGateCase(body: vector("NaN"), below: 1, clue: "no number"),
+            PrometheusGateCase(body: vector(), below: 1, clue: "no value"),
+            PrometheusGateCase(body: #"{"data":{"resultType":"scalar","result":[1795413600,"0.2"]}}"#, below: 1),
+            PrometheusGateCase(body: "<html>", below: 1, clue: "no instant vector"),
         ]
 
         @Test(arguments: answers)
-        func `a Prometheus gate goes by the values of its query`(answer: Answer) async throws {
-            try await WebServer.serve { server in
+        func `a Prometheus gate goes by the values of its query`(answer: PrometheusGateCase) async throws {
+            try await TestWebServer.serve { server in
                 server.answer(answer.body)
                 let (query, url) = ("sum(rate(http_5xx[5m])) + 0", server.url)
                 let gate = Kind.prometheus(query: query, server: url, below: answer.below, above: answer.above)
@@ -83,13 +83,13 @@ extension Processes {
             }
         }
 
-        private static let halted = Event.halted(reason: "no \"room\"")
+        private static let halted = RunEvent.halted(reason: "no \"room\"")
 
         /// Tells a hook of these events, and answers the notes that it leaves for people.
         private func tell(
             _ hook: HookSettings,
-            _ events: Event...,
-            time: LeapTime = LeapTime(longest: .seconds(15))
+            _ events: RunEvent...,
+            time: AutoAdvancingClock = AutoAdvancingClock(longest: .seconds(15))
         ) async throws -> [String] {
             let now = Instant(milliseconds: 1_795_413_600_000)
             let run = RunRecord(id: "run-1", startedAt: now, startedBy: "a", cluster: "shop", plan: "")
@@ -104,8 +104,8 @@ extension Processes {
         }
 
         @Test func `a webhook is told once more until it has understood, in JSON`() async throws {
-            let script: WebServer.Script = { .text("", status: $0.number == 0 ? 500 : 204) }
-            try await WebServer.serve(script) { server async throws in
+            let script: TestWebServer.ResponseScript = { .text("", status: $0.number == 0 ? 500 : 204) }
+            try await TestWebServer.serve(script) { server async throws in
                 let hook = HookSettings(moments: [.halted], target: .webhook("\(server.url)/hook"), retries: 3)
                 // Nobody asked to be told of the second.
                 #expect(try await tell(hook, Self.halted, .finished) == [])
@@ -121,14 +121,14 @@ extension Processes {
         }
 
         @Test func `a webhook gets the receiver's own shape, and gets it again`() async throws {
-            let script: WebServer.Script = { .text("", status: $0.number == 0 ? 503 : 200) }
-            try await WebServer.serve(script) { server async throws in
+            let script: TestWebServer.ResponseScript = { .text("", status: $0.number == 0 ? 503 : 200) }
+            try await TestWebServer.serve(script) { server async throws in
                 let hook = HookSettings(
                     moments: [.nodeFailed],
                     target: .webhook("\(server.url)/chat"),
                     body: .object(["text": .text("{{cluster}}/{{node}}: {{reason}}"), "icon": .null])
                 )
-                let failed = Event.nodeFailed(node: "n1", phase: .servicing, reason: "no \"room\"\n{{node}}")
+                let failed = RunEvent.nodeFailed(node: "n1", phase: .servicing, reason: "no \"room\"\n{{node}}")
                 #expect(try await tell(hook, failed) == [])
                 #expect(server.asked.count == 2)
                 for request in server.asked {
@@ -140,13 +140,13 @@ extension Processes {
 
         @Test func `what a hook was not told by the end is named`() async throws {
             let hook = HookSettings(moments: [.nodeFailed, .halted], target: .command("sleep 60"))
-            let failed = Event.nodeFailed(node: "n1", phase: .servicing, reason: "exit 3")
-            let notes = try await tell(hook, failed, Self.halted, time: LeapTime())
+            let failed = RunEvent.nodeFailed(node: "n1", phase: .servicing, reason: "exit 3")
+            let notes = try await tell(hook, failed, Self.halted, time: AutoAdvancingClock())
             #expect(notes == ["evenkeel: a hook was not notified in time of nodeFailed (n1), halted"])
         }
 
         @Test func `a webhook that never understands costs the run nothing but a note`() async throws {
-            try await WebServer.serve { server in
+            try await TestWebServer.serve { server in
                 server.answer(status: 500)
                 let hook = HookSettings(moments: [.finished], target: .webhook("\(server.url)/hook"), retries: 2)
                 let note = try await tell(hook, .finished).first ?? ""

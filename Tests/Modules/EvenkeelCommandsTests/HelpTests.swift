@@ -7,31 +7,31 @@ import Testing
 
 /// What `--help` says of each command, found by walking the tree: a new command is held to it at once.
 struct HelpTests {
-    struct Entry: Sendable, CustomTestStringConvertible {
+    struct CommandEntry: Sendable, CustomTestStringConvertible {
         var path: [String]
         var command: any ParsableCommand.Type
 
         var testDescription: String { path.joined(separator: " ") }
         var golden: String { "help-" + path.joined(separator: "-") + ".txt" }
-        var text: String { HelpText.shortened(Evenkeel.helpMessage(for: command, columns: 100)) }
+        var text: String { HelpShortener.shortened(Evenkeel.helpMessage(for: command, columns: 100)) }
     }
 
     static let entries = entries(of: Evenkeel.self, at: ["evenkeel"])
 
-    private static func entries(of command: any ParsableCommand.Type, at path: [String]) -> [Entry] {
-        [Entry(path: path, command: command)]
+    private static func entries(of command: any ParsableCommand.Type, at path: [String]) -> [CommandEntry] {
+        [CommandEntry(path: path, command: command)]
             + command.configuration.subcommands.flatMap { child in
                 entries(of: child, at: path + [child.configuration.commandName ?? "?"])
             }
     }
 
     @Test(arguments: entries)
-    func `a command's help is as recorded`(entry: Entry) throws {
-        try Golden.expect(entry.text + "\n", is: entry.golden)
+    func `a command's help is as recorded`(entry: CommandEntry) throws {
+        try GoldenFile.expect(entry.text + "\n", is: entry.golden)
     }
 
     @Test(arguments: entries)
-    func `a command says what it does and shows an example of itself`(entry: Entry) {
+    func `a command says what it does and shows an example of itself`(entry: CommandEntry) {
         #expect(entry.command.configuration.abstract.split(separator: " ").count >= 3)
         let examples = entry.text.split(separator: "\n").map { $0.drop { $0 == " " } }
             .filter { $0.hasPrefix("evenkeel ") }
@@ -40,13 +40,13 @@ struct HelpTests {
     }
 
     @Test(arguments: entries)
-    func `an example can be copied from a terminal of 80 columns`(entry: Entry) {
+    func `an example can be copied from a terminal of 80 columns`(entry: CommandEntry) {
         let examples = entry.command.configuration.discussion.split(separator: "\n").filter { $0.hasPrefix("  ") }
         #expect(examples.filter { $0.count > 80 }.isEmpty)
     }
 
     @Test(arguments: entries)
-    func `every argument and option of a command is explained`(entry: Entry) {
+    func `every argument and option of a command is explained`(entry: CommandEntry) {
         let lines = entry.text.split(separator: "\n")
         let bare = lines.enumerated().filter { index, line in
             guard line.hasPrefix("  -") || line.hasPrefix("  <") else { return false }
@@ -58,14 +58,14 @@ struct HelpTests {
     }
 
     @Test(arguments: entries)
-    func `help has the names of the manual`(entry: Entry) {
-        for wrong in PlainWords.wrongNames(in: entry.text.split(whereSeparator: \.isWhitespace).map(String.init)) {
+    func `help has the names of the manual`(entry: CommandEntry) {
+        for wrong in ForbiddenWords.wrongNames(in: entry.text.split(whereSeparator: \.isWhitespace).map(String.init)) {
             Issue.record("\u{201C}\(wrong.found)\u{201D}: say \(wrong.right)")
         }
     }
 
     @Test(arguments: entries)
-    func `help has none of the retired words`(entry: Entry) throws {
+    func `help has none of the retired words`(entry: CommandEntry) throws {
         let retired = try Regex(
             #"\b(nobody|anybody|nights?|patience|looks?|looked|mend|at work|way back|on the way|taken in|practice)\b"#
         )
@@ -81,13 +81,15 @@ struct HelpTests {
         #expect(lines.count > 25)
         for line in lines {
             let parts = line.split(separator: ":", maxSplits: 1).map(String.init)
-            let command = FormerNames.renewed(parts[0].split(separator: " ").map(String.init))
+            let command = DeprecatedCLINames.renewed(parts[0].split(separator: " ").map(String.init))
             let path = ["evenkeel"] + command
             let entry = try #require(Self.entries.first { $0.path == path }, "\(parts[0]) is gone")
             // Hidden ones are accepted too.
             let text = Evenkeel.helpMessage(for: entry.command, includeHidden: true, columns: 200)
             for option in parts.dropFirst().joined().split(separator: " ") where option.hasPrefix("-") {
-                let name = FormerNames.renewed(command + [String(option).replacing("=", with: "")])[command.count]
+                let name = DeprecatedCLINames.renewed(command + [String(option).replacing("=", with: "")])[
+                    command.count
+                ]
                 let pattern = try Regex("(^|[ ,/])\(NSRegularExpression.escapedPattern(for: name))([ ,/]|$)")
                     .anchorsMatchLineEndings()
                 let isThere = text.contains(pattern)
@@ -97,12 +99,12 @@ struct HelpTests {
     }
 
     @Test func `no help is recorded for a command that is gone`() throws {
-        #expect(try Golden.names(startingWith: "help-") == Set(Self.entries.map(\.golden)))
+        #expect(try GoldenFile.names(startingWith: "help-") == Set(Self.entries.map(\.golden)))
     }
 
     @Test func `the program itself prints its help and its version on standard output`() async throws {
-        try await Scratch.with { scratch in
-            let tool = Tool(folder: scratch.folder)
+        try await ScratchFolder.with { scratch in
+            let tool = EvenkeelProcess(folder: scratch.folder)
             for arguments in [["--help"], ["plan", "--help"], ["--version"]] {
                 let result = try await tool.run(arguments)
                 #expect(result.status == .exited(0))

@@ -11,8 +11,8 @@ struct HookKeyTests {
               - {on: [halted], webhook: "https://chat.example/a"}
               - {on: [halted], command: echo "it's done"}
             """
-        let settings = try SiteSettings.load(file: "evenkeel.yaml", text: text)
-        let hooks = MaintenanceHooks(settings, cluster: "shop", time: SystemTime()) { _ in }
+        let settings = try Settings.load(file: "evenkeel.yaml", text: text)
+        let hooks = MaintenanceHooks(settings, cluster: "shop", time: MonotonicWallClock()) { _ in }
         #expect(hooks.keys(for: "halted") == ["42349e1bad6b-0", "3861449fab71-0"])
     }
 }

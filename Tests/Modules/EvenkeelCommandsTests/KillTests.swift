@@ -5,11 +5,11 @@ import Testing
 
 private let earlierProgram = ProcessInfo.processInfo.environment["EVENKEEL_EARLIER"]
 
-enum Soak {
+enum SoakTestSettings {
     static let runs = Int(ProcessInfo.processInfo.environment["EVENKEEL_SOAK"] ?? "") ?? 0
 }
 
-extension Processes {
+extension EndToEndTests {
     /// `kill -9` of the real process at many moments, and what the same plan makes of it afterwards.
     struct KillTests {
         /// The kill comes right after the n-th line of progress that contains a text.
@@ -19,9 +19,9 @@ extension Processes {
             ("wave 4: done", 1),
         ]
 
-        @Test(arguments: moments.prefix(Thoroughness.cases(2, of: moments.count)))
+        @Test(arguments: moments.prefix(TestThoroughness.cases(2, of: moments.count)))
         func `a run that was killed goes on and does nothing twice`(text: String, count: Int) async throws {
-            try await Site.planned(isBystanderCordoned: true) { site in
+            try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
                 try await site.kill("run plan.json --verbose", at: text, count: count)
                 try await site.finish("run plan.json")
             }
@@ -31,15 +31,15 @@ extension Processes {
             let texts = [
                 ": cordoned", " leaves", "drained", ": done", ": uncordoned", "checked on the live cluster", " leaves",
             ]
-            try await Site.planned(isBystanderCordoned: true) { site in
+            try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
                 for text in texts { try await site.kill("run plan.json --verbose", at: text) }
                 try await site.finish("run plan.json")
             }
         }
 
         @Test func `commands that continue a run wait for the API, and others fail at once`() async throws {
-            try await Site.planned(script: Site.waiting) { site in
-                let gate = try Gate(site.scratch)
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
+                let gate = try StepGate(site.scratch)
                 try await site.kill("run plan.json", at: "drained")
                 try site.scratch.copy("kubeconfig", to: "working")
                 try site.scratch.replace(/127\.0\.0\.1:\d+/, with: "127.0.0.1:1", in: "kubeconfig")
@@ -60,8 +60,8 @@ extension Processes {
         }
 
         @Test func `a step that outlives its killed run is not begun beside itself`() async throws {
-            try await Site.planned(script: Site.waiting) { site in
-                let gate = try Gate(site.scratch)
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
+                let gate = try StepGate(site.scratch)
                 let killed = try await site.tool.run(["run", "plan.json"]) { line in
                     guard line.contains("drained") else { return false }
                     while site.scratch.lines("begun").isEmpty { try await Task.sleep(for: .milliseconds(10)) }
@@ -72,18 +72,21 @@ extension Processes {
                     #expect(site.scratch.lines("begun").count == 1)
                     try gate.open()
                 }
-                #expect(site.scratch.lines("begun").sorted() == Site.workers)
+                #expect(site.scratch.lines("begun").sorted() == SSHClusterFixture.workers)
                 await site.expectDoneOnce()
             }
         }
     }
 
     /// Long runs by hand: `EVENKEEL_SOAK=N` does N, each killed after random lines until one run comes to its end.
-    @Suite(.enabled(if: Soak.runs > 0, "set EVENKEEL_SOAK to a number of runs")) struct SoakTests {
-        @Test(arguments: 0..<max(1, Soak.runs))
+    @Suite(.enabled(if: SoakTestSettings.runs > 0, "set EVENKEEL_SOAK to a number of runs")) struct SoakTests {
+        @Test(arguments: 0..<max(1, SoakTestSettings.runs))
         func `a run that is killed at random moments does everything once`(seed: Int) async throws {
             var random = SplitMix(seed: UInt64(seed))
-            try await Site.planned(cluster: Site.cluster(seed: UInt64(seed)), isBystanderCordoned: true) { site in
+            try await SSHClusterFixture.planned(
+                cluster: SSHClusterFixture.cluster(seed: UInt64(seed)),
+                isBystanderCordoned: true
+            ) { site in
                 for kills in 1... {
                     // Past the last line nobody is killed any more; each time the way there is shorter.
                     var left = Int(random.next() % 50) + 1
@@ -109,10 +112,10 @@ extension Processes {
             text: String,
             from: String
         ) async throws {
-            try await Site.with { site in
-                await site.cordon(Site.bystander)
-                let earlier = Tool(folder: site.scratch.folder, program: earlierProgram)
-                let planned = try await earlier.run("plan service \(Site.selection) --output json".words)
+            try await SSHClusterFixture.with { site in
+                await site.cordon(SSHClusterFixture.bystander)
+                let earlier = EvenkeelProcess(folder: site.scratch.folder, program: earlierProgram)
+                let planned = try await earlier.run("plan service \(SSHClusterFixture.selection) --output json".words)
                 try site.scratch.write(planned.ends(.exited(0)).output, to: "plan.json")
                 let killed = try await earlier.run("run plan.json --verbose --state a".words) { $0.contains(text) }
                 killed.ends(.signaled(9))

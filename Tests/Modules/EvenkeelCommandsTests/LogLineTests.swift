@@ -20,14 +20,14 @@ struct LogLineTests {
 
     @Test func `an error is logged by its kind and its numbers, without its text`() {
         struct Wrapper: Error {
-            var cause: ControlError
+            var cause: ClusterAPIError
             var file: String
             var output: [UInt8]
         }
         var endpoint = SSHEndpoint(host: "a", user: "ops")
         endpoint.proxyCommand = "proxy --password hunter2"
         let errors: [any Error] = [
-            Objection("https://ops:hunter2@git.internal"),
+            UserError("https://ops:hunter2@git.internal"),
             Wrapper(cause: .refused("hunter2"), file: "plan.json", output: Array("hunter2".utf8)),
             SSHError.timedOut(endpoint, .banner, after: .seconds(2)),
             DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "hunter2")),
@@ -49,11 +49,11 @@ struct LogLineTests {
         struct Internal: Error {}
         let coding = DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "x"))
         for error: any Error in [Internal(), coding] {
-            let message = Failures.message(for: error)
+            let message = CommandErrorHandler.message(for: error)
             #expect(message.contains("a bug in Evenkeel") && message.contains("--debug"))
         }
-        for error: any Error in [ControlError.unreachable("no route"), CocoaError(.fileWriteOutOfSpace)] {
-            #expect(Failures.message(for: error) == "\(error)")
+        for error: any Error in [ClusterAPIError.unreachable("no route"), CocoaError(.fileWriteOutOfSpace)] {
+            #expect(CommandErrorHandler.message(for: error) == "\(error)")
         }
     }
 }

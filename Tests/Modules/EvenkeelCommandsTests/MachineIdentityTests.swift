@@ -1,14 +1,14 @@
 import Simulation
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// One sshd stands for all machines of a site, and yet each is itself.
     struct MachineIdentityTests {
         @Test func `a machine has its node's ids, and its sessions have input, exit codes and files`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 let login = "-F none -o Port=\(site.port) -o IdentityFile=client_key -o UserKnownHostsFile=known_hosts"
                 let ids = "cat /proc/sys/kernel/random/boot_id; cat '/etc/machine-id'"
-                for (index, node) in Site.workers.enumerated() {
+                for (index, node) in SSHClusterFixture.workers.enumerated() {
                     let info = await site.node(node).at("status.nodeInfo")
                     let reported = ["bootID", "machineID"].map { (info.at($0).string ?? "") + "\n" }.joined()
                     try await site.shell("ssh \(login) 127.0.78.\(index + 1) \"\(ids)\"").prints(exactly: reported)

@@ -4,7 +4,7 @@ import Simulation
 import Subprocess
 import Testing
 
-extension Site {
+extension SSHClusterFixture {
     /// Gives the settings one entry whose window is always open, and a hook that writes to the file `hooks`.
     fileprivate func maintainAlways(_ keys: String = "selector: role!=bystander") throws {
         try configure(
@@ -23,23 +23,26 @@ extension Site {
 
     /// Runs `maintain --once` as a new pod does, with an empty state folder.
     @discardableResult
-    fileprivate func runInNewPod(_ line: String = "maintain --once", state: String) async throws -> Tool.Result {
+    fileprivate func runInNewPod(
+        _ line: String = "maintain --once",
+        state: String
+    ) async throws -> EvenkeelProcess.CommandOutput {
         var tool = tool
         tool.variables = ["KUBERNETES_SERVICE_HOST": "127.0.0.1"]
         return try await tool.run("\(line) --state-dir \(state)".words)
     }
 }
 
-extension Processes {
+extension EndToEndTests {
     @Suite struct MaintainTests {
         /// A daily window that opens in some hours.
         private static var laterWindow: String {
-            let hour = (Site.now.milliseconds / 3_600_000 + 6) % 24
+            let hour = (SSHClusterFixture.now.milliseconds / 3_600_000 + 6) % 24
             return String(format: "daily %02d:00-%02d:59", hour, hour)
         }
 
         @Test func `a window ends with one outcome, which the hooks and status both tell`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.maintainAlways()
                 for _ in 1...2 { try await site.finish("maintain --once") }
                 #expect(
@@ -54,7 +57,7 @@ extension Processes {
         @Test func `a selector that matches nothing is a failed window, and its notice waits for a hook that is down`()
             async throws
         {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.maintainAlways("selector: pool=none")
                 try site.scratch.write("", to: "down")
                 try await site.run("maintain --once")
@@ -71,7 +74,7 @@ extension Processes {
         }
 
         @Test func `needed gets its secret in the plan too, and a missing one is told`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.requireToken("sesame")
                 try site.scratch.replace("steps:", with: "needed: test ${#TOKEN} = 6\nsteps:", in: "count.yaml")
                 try site.maintainAlways()
@@ -86,7 +89,7 @@ extension Processes {
         @Test func `a node that cannot be prepared makes the window partly done, and no run waits for a person`()
             async throws
         {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.scratch.replace(
                     "steps:",
                     with: "needed: test $NODE != worker-2 || exit 2\nsteps:",
@@ -101,7 +104,7 @@ extension Processes {
         }
 
         @Test func `a bare resume keeps the window that the run was started with`() async throws {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 try await site.kill(
                     "run plan.json --window '\(Self.laterWindow)'",
                     at: "waits for the maintenance window"
@@ -116,7 +119,7 @@ extension Processes {
         @Test func `a run that waits for its window has no process, and a pause holds until a person resumes`()
             async throws
         {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 try site.maintainAlways("selector: role!=bystander, paused: true")
                 try await site.run("maintain --once")
                 try await site.run("run plan.json --maintenance count --window '\(Self.laterWindow)'")
@@ -132,7 +135,7 @@ extension Processes {
         @Test func `a new pod knows the window of the old one, also if the nodes still say that they are needed`()
             async throws
         {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.scratch.replace("steps:", with: "needed: \"true\"\nsteps:", in: "count.yaml")
                 try site.maintainAlways()
                 try await site.runInNewPod(state: "first").says("4 nodes done")
@@ -144,7 +147,7 @@ extension Processes {
         @Test func `a new pod leaves a failed run to a person, who can give it up from the cluster's copy`()
             async throws
         {
-            try await Site.with(script: #"echo >>"$SERVICED.tries"; exit 1"#) { site in
+            try await SSHClusterFixture.with(script: #"echo >>"$SERVICED.tries"; exit 1"#) { site in
                 try site.scratch.replace("steps:", with: "needed: \"true\"\nsteps:", in: "count.yaml")
                 try site.maintainAlways()
                 try await site.runInNewPod(state: "first")

@@ -4,7 +4,7 @@ import Subprocess
 import TestSupport
 import Testing
 
-extension Site {
+extension SSHClusterFixture {
     /// Has short times to wait, for the command that is to halt.
     fileprivate func impatient(_ line: String = "run plan.json") throws -> String {
         let timeouts = "timeouts: {drain: 3s, nodeReady: 2s, recover: 3s}\n"
@@ -13,8 +13,10 @@ extension Site {
     }
 
     /// A site whose run was killed while its first node was out.
-    fileprivate static func killed(isBystanderCordoned: Bool = false, _ body: (Site) async throws -> Void) async throws
-    {
+    fileprivate static func killed(
+        isBystanderCordoned: Bool = false,
+        _ body: (SSHClusterFixture) async throws -> Void
+    ) async throws {
         try await planned(isBystanderCordoned: isBystanderCordoned) { site in
             try await site.kill("run plan.json", at: "drained")
             try await body(site)
@@ -37,7 +39,7 @@ extension Site {
     }
 }
 
-extension Processes {
+extension EndToEndTests {
     /// `docs/operations.md` and `docs/troubleshooting.md`, tried: each test has the name of a heading, and does what it
     /// says there with the built program. What takes a night is tried in virtual time, by `ExecutionTests`.
     @Suite(.thorough) struct OperationsTests {
@@ -45,7 +47,7 @@ extension Processes {
 
         @Test(arguments: [Signal.interrupt, .terminate, .terminalClosed])
         func `a signal gives back what is only drained, and resume goes on`(signal: Signal) async throws {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 let stopped = try await site.tool.run("run plan.json --verbose".words, with: signal) {
                     $0.contains(" leaves")
                 }
@@ -56,7 +58,7 @@ extension Processes {
         }
 
         @Test func `under nohup a run goes on without its terminal`() async throws {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 let start = #"nohup "$0" run plan.json --verbose 2>log &"#
                 try await site.shell("\(start) until grep -q leaves log; do :; done; kill -HUP $!; wait $!")
                 await site.expectDoneOnce()
@@ -64,7 +66,7 @@ extension Processes {
         }
 
         @Test func `a run that is to end after a wave leaves all nodes in service, and resume goes on`() async throws {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 try await site.run("run plan.json --until-wave 1").says("wave 1 is done, and the run was to end there")
                 #expect(await site.cordoned().isEmpty)
                 try await site.run("status", exits: nil).prints("PAUSED")
@@ -76,7 +78,7 @@ extension Processes {
 
         @Test func `step “…”: exit status N`() async throws {
             let script = #"test -e "$(dirname "$SERVICED")/repaired" || { echo the disk of $NODE is full; exit 3; }"#
-            try await Site.planned(script: "\(script)\n\(Site.counting)") { site in
+            try await SSHClusterFixture.planned(script: "\(script)\n\(SSHClusterFixture.counting)") { site in
                 try await site.run("run plan.json", exits: 4).says("step \u{201C}count\u{201D}: exit status 3")
                 let node = try #require(await site.cordoned().first)
                 try await site.run("history show \(node)").prints("the disk of \(node) is full")
@@ -86,7 +88,7 @@ extension Processes {
         }
 
         @Test func `not drained in …`() async throws {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 let pods = await site.server.withCluster { $0.objects(.pod).map(\.key.name) }.filter {
                     $0.hasPrefix("web")
                 }
@@ -98,7 +100,7 @@ extension Processes {
         }
 
         @Test func `drained, but … has only N of M pods healthy`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 await site.holdStarts(true)
                 try await site.run(site.impatient("drain worker-1"), exits: 4)
                     .says("drained, but ", "2 of 3 pods healthy")
@@ -108,7 +110,7 @@ extension Processes {
         }
 
         @Test func `not Ready … after its service`() async throws {
-            try await Site.planned(script: Site.waiting) { site in
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 var dead = ""
                 let halted = try await site.whileStepWaits(in: site.impatient(), exits: 4) { node in
                     dead = node
@@ -122,8 +124,8 @@ extension Processes {
         }
 
         @Test func `still reports kubelet …`() async throws {
-            try await Site.with { site in
-                try await site.savePlan("upgrade --to 1.36.2 \(Site.selection)")
+            try await SSHClusterFixture.with { site in
+                try await site.savePlan("upgrade --to 1.36.2 \(SSHClusterFixture.selection)")
                 try await site.run(site.impatient(), exits: 4).says("still reports kubelet v1.35.4, not v1.36.2")
                 await site.setKubelet("v1.36.2")
                 // The others are there already, so that nothing is left to do on them.
@@ -134,17 +136,17 @@ extension Processes {
         }
 
         @Test func `wave N could not be proven safe in …`() async throws {
-            try await Site.planned { site in
-                for node in ["worker-4", Site.bystander] { await site.lose(node) }
+            try await SSHClusterFixture.planned { site in
+                for node in ["worker-4", SSHClusterFixture.bystander] { await site.lose(node) }
                 try await site.run(site.impatient(), exits: 4).says("wave 1 could not be proven safe in 3")
                 #expect(await site.cordoned().isEmpty)
-                for node in ["worker-4", Site.bystander] { await site.regain(node) }
+                for node in ["worker-4", SSHClusterFixture.bystander] { await site.regain(node) }
                 try await site.finish()
             }
         }
 
         @Test func `… the policy is to halt on drift`() async throws {
-            try await Site.planned(script: Site.waiting) { site in
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 var gone = ""
                 let halted = try await site.whileStepWaits(in: site.impatient() + " --on-drift halt", exits: 4) {
                     node in
@@ -153,12 +155,12 @@ extension Processes {
                 }
                 halted.says("\(gone) is no longer in the cluster, and the policy is to halt on drift")
                 try await site.run("resume --on-drift replan")
-                await site.expectServiced(Site.workers.filter { $0 != gone })
+                await site.expectServiced(SSHClusterFixture.workers.filter { $0 != gone })
             }
         }
 
         @Test func `… longer than every maintenance window`() async throws {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 try site.configure(#"windows: ["daily 03:00-03:01 UTC"]"#)
                 try await site.run("run plan.json", exits: 4).says("longer than every maintenance window")
                 try await site.finish("resume --window 'daily 00:00-00:00 UTC'")
@@ -166,10 +168,12 @@ extension Processes {
         }
 
         @Test func `after wave N … has only`() async throws {
-            try await Site.planned(script: Site.waiting) { site in
-                try await site.whileStepWaits(in: site.impatient(), exits: 4) { _ in await site.lose(Site.bystander) }
-                    .says("after wave 1 ", " has only 2 of 3")
-                await site.regain(Site.bystander)
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
+                try await site.whileStepWaits(in: site.impatient(), exits: 4) { _ in
+                    await site.lose(SSHClusterFixture.bystander)
+                }
+                .says("after wave 1 ", " has only 2 of 3")
+                await site.regain(SSHClusterFixture.bystander)
                 try await site.finish()
             }
         }
@@ -177,14 +181,14 @@ extension Processes {
         // MARK: Recover from a failure
 
         @Test func `The process was killed, or the machine was switched off`() async throws {
-            try await Site.killed { site in
+            try await SSHClusterFixture.killed { site in
                 try await site.run("status", exits: 4).prints("evenkeel resume")
                 try await site.finish()
             }
         }
 
         @Test func `The machine is gone for good`() async throws {
-            try await Site.killed { site in
+            try await SSHClusterFixture.killed { site in
                 await site.releaseLease()
                 try await site.kill("resume --from-cluster --state-dir taken-over", at: "uncordoned")
                 try await site.run("resume", exits: 1).says("was taken over by")
@@ -194,7 +198,7 @@ extension Processes {
         }
 
         @Test func `The state folder is damaged`() async throws {
-            try await Site.killed { site in
+            try await SSHClusterFixture.killed { site in
                 try site.scratch.copy("state", to: "copy")
                 try site.damageJournal()
                 try await site.expectRefusal(by: "resume", "abort", "status", saying: "is damaged")
@@ -209,7 +213,7 @@ extension Processes {
         }
 
         @Test func `The state folder is damaged: there is neither a copy nor a run in the cluster`() async throws {
-            try await Site.killed(isBystanderCordoned: true) { site in
+            try await SSHClusterFixture.killed(isBystanderCordoned: true) { site in
                 try site.damageJournal()
                 await site.send("DELETE", "/api/v1/namespaces/kube-system/configmaps/evenkeel-campaign")
                 await site.releaseLease()
@@ -225,16 +229,16 @@ extension Processes {
                 try site.scratch.move("state", to: "old")
                 try await site.plan()
                 try await site.finish("run plan.json")
-                #expect(await site.cordoned() == [Site.bystander])
+                #expect(await site.cordoned() == [SSHClusterFixture.bystander])
             }
         }
 
         @Test func `journal.sqlite-wal is missing`() async throws {
-            try await Site.killed { site in
+            try await SSHClusterFixture.killed { site in
                 // Only what comes after this lies beside the file.
                 try site.touchJournal()
                 try await site.kill("resume", at: "uncordoned")
-                try site.scratch.remove(Site.journal + "-wal", Site.journal + "-shm")
+                try site.scratch.remove(SSHClusterFixture.journal + "-wal", SSHClusterFixture.journal + "-shm")
                 let clue = "was journal.sqlite-wal deleted"
                 try await site.expectRefusal(by: "resume", "abort", saying: clue, isOneLine: false)
                 try await site.finishFromCluster()
@@ -242,7 +246,7 @@ extension Processes {
         }
 
         @Test func `A newer release wrote the state folder`() async throws {
-            try await Site.killed { site in
+            try await SSHClusterFixture.killed { site in
                 try site.touchJournal("INSERT INTO grdb_migrations VALUES ('99 of a release to come')")
                 try await site.expectRefusal(by: "resume", saying: "was written by a newer evenkeel: use that release")
                 // That release has no such trouble.
@@ -252,7 +256,7 @@ extension Processes {
         }
 
         @Test func `A node was deleted or replaced`() async throws {
-            try await Site.planned(script: Site.waiting) { site in
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 try site.configure("timeouts: {nodeReady: 2s}")
                 var gone = ""
                 let result = try await site.whileStepWaits { node in
@@ -265,7 +269,7 @@ extension Processes {
         }
 
         @Test func `A colleague cordoned a node of the plan`() async throws {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 await site.cordon("worker-2")
                 try await site.run("run plan.json --require-all", exits: 6)
                     .prints("left out: worker-2 (was cordoned by somebody else")
@@ -275,7 +279,7 @@ extension Processes {
         }
 
         @Test func `Two people start a run`() async throws {
-            try await Site.planned(script: Site.waiting) { site in
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 try await site.whileStepWaits { _ in
                     let again = "run plan.json --quiet"
                     try await site.run(again, exits: 1).says("a run on this cluster is at work already")

@@ -12,16 +12,18 @@ struct PlanOutputTests {
         ("plan-upgrade.json", "upgrade --to 1.36.2 --playbook patch.yaml --output json"),
     ])
     func `a plan is printed as recorded`(golden: String, line: String) async throws {
-        let result = try await SmallShop.with { try await $0.run("plan \(line) --snapshot shop.json", exits: nil) }
+        let result = try await SmallShopSnapshot.with {
+            try await $0.run("plan \(line) --snapshot shop.json", exits: nil)
+        }
         #expect(result.errors == "")
         // Without the moment and the folder in which the plan was made.
         let steady = result.output.replacing(/"createdAt" : \d+/, with: #""createdAt" : 0"#)
             .replacing(/"folder" : "[^"]*"/, with: #""folder" : "/here""#)
-        try Golden.expect(steady, is: golden)
+        try GoldenFile.expect(steady, is: golden)
     }
 
     @Test func `the same cluster gives the same plan as a file, as a folder and on standard input`() async throws {
-        try await SmallShop.with { scratch in
+        try await SmallShopSnapshot.with { scratch in
             let snapshot = try scratch.text("shop.json")
             try scratch.write(snapshot, to: "shop/all.json")
             var plans: Set<[Substring]> = []
@@ -35,7 +37,7 @@ struct PlanOutputTests {
     }
 
     @Test func `a saved plan is shown again as it was, and names the next command with its options`() async throws {
-        try await SmallShop.with { scratch in
+        try await SmallShopSnapshot.with { scratch in
             try scratch.write("cluster: shop\n", to: "site.yaml")
             let save = "\(plan) shop.json --playbook patch.yaml --config site.yaml --state-dir runs --save"
             let made = try await scratch.run("\(save) plan.json")
@@ -56,7 +58,7 @@ struct PlanOutputTests {
         selector: String,
         clue: String
     ) async throws {
-        let result = try await SmallShop.with {
+        let result = try await SmallShopSnapshot.with {
             try await $0.run("\(plan) shop.json --selector \(selector) --output json")
         }
         #expect(result.prints("\"waves\" : [").says(clue).errorLines.count == 1)
@@ -64,12 +66,12 @@ struct PlanOutputTests {
 
     @Test func `a stop that no node makes is told of`() async throws {
         let line = "plan upgrade --snapshot shop.json --to 1.36.2 --through 1.35.6"
-        try await SmallShop.with { try await $0.run(line).says("--through 1.35.6", "passes through v1.36.2") }
+        try await SmallShopSnapshot.with { try await $0.run(line).says("--through 1.35.6", "passes through v1.36.2") }
     }
 
     @Test func `obstacles in the way of every node are exit code 3`() async throws {
         let line = "\(plan) shop.json --selector kubernetes.io/hostname=worker-3"
-        let result = try await SmallShop.with { try await $0.run(line, exits: 3) }
+        let result = try await SmallShopSnapshot.with { try await $0.run(line, exits: 3) }
         #expect(result.prints("license-server").errors == "")
     }
 }

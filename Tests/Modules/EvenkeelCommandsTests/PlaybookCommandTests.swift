@@ -5,7 +5,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-extension Processes {
+extension EndToEndTests {
     /// `evenkeel playbook` as a process.
     struct PlaybookCommandTests {
         private static let good = """
@@ -29,7 +29,7 @@ extension Processes {
             """
 
         @Test func `a check tells everything that is wrong with its place, or that all is good`() async throws {
-            try await Scratch.with { scratch in
+            try await ScratchFolder.with { scratch in
                 try scratch.write(Self.good, to: "a.yaml")
                 try scratch.write("name: b\nsteps:\n  - name: s\n    rum: true\n    timeout: 5\n", to: "b.yaml")
                 try scratch.write("name: c\nsteps:\n  - name: s\n    run: if true; then\n", to: "c.yaml")
@@ -54,11 +54,11 @@ extension Processes {
 
         @Test func `a playbook is shown step by step for each role, or says why it cannot be`() async throws {
             let forms = [(".txt", ""), ("-scripts.txt", "--role worker --scripts"), (".json", "--output json")]
-            try await Scratch.with { scratch in
+            try await ScratchFolder.with { scratch in
                 try scratch.write(Self.good, to: "a.yaml")
                 for (ending, options) in forms {
                     let shown = try await scratch.run("playbook show a.yaml \(options)")
-                    try Golden.expect(shown.output, is: "playbook-show\(ending)")
+                    try GoldenFile.expect(shown.output, is: "playbook-show\(ending)")
                 }
                 try scratch.write("steps: []\n", to: "a.yaml")
                 #expect(try await scratch.run("playbook show a.yaml", exits: 1).errors.hasPrefix("evenkeel: a.yaml:1:"))

@@ -3,13 +3,16 @@ import Foundation
 import Simulation
 import Testing
 
-extension Site {
+extension SSHClusterFixture {
     /// Puts more keys into the playbook.
     fileprivate func addToPlaybook(_ keys: String) throws {
         try scratch.replace("steps:", with: "\(keys)\nsteps:", in: "count.yaml")
     }
 
-    fileprivate func planWithSSH(_ options: String = "", exits code: Int32 = 0) async throws -> Tool.Result {
+    fileprivate func planWithSSH(
+        _ options: String = "",
+        exits code: Int32 = 0
+    ) async throws -> EvenkeelProcess.CommandOutput {
         try await run("plan maintenance \(Self.selection) --ssh \(options)", exits: code)
     }
 
@@ -22,7 +25,7 @@ extension Site {
     }
 }
 
-extension Processes {
+extension EndToEndTests {
     @Suite struct PreflightTests {
         private static let defects = """
             preflight:
@@ -36,7 +39,7 @@ extension Processes {
 
         @Test func `all defects of all machines come at once, each cause once with its nodes and its fix`() async throws
         {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.addToPlaybook(Self.defects)
                 let plan = try await site.planWithSSH()
                 plan.prints("PARTLY  2 of 4 nodes").prints("The machines were checked over SSH.")
@@ -50,9 +53,9 @@ extension Processes {
         }
 
         @Test func `a plan without SSH says so, and its run keeps the defective machines in service`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.addToPlaybook(Self.defects)
-                try await site.run("plan maintenance \(Site.selection) --save plan.json").prints(
+                try await site.run("plan maintenance \(SSHClusterFixture.selection) --save plan.json").prints(
                     "The machines were not checked"
                 )
                 let run = try await site.run("run plan.json", exits: 4).says("all other nodes are done, but worker-1")
@@ -64,7 +67,7 @@ extension Processes {
         }
 
         @Test func `a run that could do no machine does not begin`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.addToPlaybook(#"preflight: [{name: mirror, run: 'test -e "$SERVICED.ok"'}]"#)
                 try await site.plan()
                 try await site.run("run plan.json", exits: 3).says("no node was cordoned")
@@ -77,7 +80,7 @@ extension Processes {
         @Test func `an upgrade is checked for every minor, lists what is missing, and does not begin half-way`()
             async throws
         {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.addToPlaybook(
                     """
                     preflight:
@@ -92,7 +95,7 @@ extension Processes {
                 let minor = try #require(Int(present.split(separator: ".")[1]))
                 let (stop, target) = ("v1.\(minor + 1).1", "v1.\(minor + 2).2")
                 await site.server.withCluster { $0.options.serverVersion = .init(major: 1, minor: minor + 2, patch: 2) }
-                let line = "plan upgrade --to \(target) --through \(stop) \(Site.selection)"
+                let line = "plan upgrade --to \(target) --through \(stop) \(SSHClusterFixture.selection)"
                 let plan = try await site.run("\(line) --ssh")
                 plan.prints("MISSING  kubelet_\(target).deb (on worker-2)").prints("\(target), amd64")
                 #expect(site.scratch.lines("serviced.checked").contains("worker-1 \(present) \(target)"))
@@ -105,7 +108,7 @@ extension Processes {
         @Test func `a machine without an answer, and a check that does not end, are unknown and never good`()
             async throws
         {
-            try await Site.with(machines: 3) { site in
+            try await SSHClusterFixture.with(machines: 3) { site in
                 try site.addToPlaybook(
                     "preflight: [{name: hang, timeout: 1s, run: 'test $NODE != worker-1 || tail -f /dev/null'}]"
                 )
@@ -115,7 +118,7 @@ extension Processes {
         }
 
         @Test func `a needed without an answer is unknown, and an obstacle where no node has answered`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.addToPlaybook("needed: test $NODE = worker-1 && exit 2")
                 let line = "plan maintenance --playbook count.yaml --only-needed --selector"
                 try await site.run("\(line) role!=bystander").prints("UNKNOWN").says("worker-1 stays in the plan")
@@ -126,7 +129,7 @@ extension Processes {
         }
 
         @Test func `a missing program and the missing interpreter of a first line are obstacles`() async throws {
-            try await Site.with(script: "#!/usr/bin/env no-shell\ntrue") { site in
+            try await SSHClusterFixture.with(script: "#!/usr/bin/env no-shell\ntrue") { site in
                 try site.addToPlaybook("requires: {programs: [no-tool|sh, no-tool]}")
                 let found = try await site.machineFindings(exits: 3).filter { $0.hasPrefix("worker-1") }
                 #expect(found.map { $0.split(separator: " ").last } == ["programs/no-shell", "programs/no-tool"])
@@ -140,7 +143,7 @@ extension Processes {
         func `a script runs in the program of its first line, and a saved plan has its functions`(
             script: String
         ) async throws {
-            try await Site.with(script: script) { site in
+            try await SSHClusterFixture.with(script: script) { site in
                 try site.scratch.write(#"count() { echo "$1" >>"$SERVICED"; }"#, to: "functions.sh")
                 try site.addToPlaybook("include: functions.sh")
                 try await site.plan()
@@ -150,7 +153,7 @@ extension Processes {
         }
 
         @Test func `a folder is checked from a temporary copy, and only the run puts it in its place`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 for name in ["a.deb", "images/b c.tar", "._a.deb"] {
                     try site.scratch.write("\(name)\n", to: "carried/\(name)")
                 }
@@ -179,7 +182,7 @@ extension Processes {
         }
 
         @Test(.timeLimit(.minutes(1))) func `the machines are checked side by side`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 // No check can end before all four have begun.
                 try site.addToPlaybook(
                     """

@@ -13,28 +13,28 @@ import Testing
 
 @testable import Monitoring
 
-extension Processes {
+extension EndToEndTests {
     /// Probes and gates against servers that really listen, straight and through a real sshd.
     struct ProbeTests {
         private typealias Target = ProbeSettings.Target
 
-        private static func page(_ web: WebServer, body: String? = nil) -> Target {
+        private static func page(_ web: TestWebServer, body: String? = nil) -> Target {
             .http(url: "\(web.url)/healthz", statuses: 200...399, body: body)
         }
 
         private static func port(_ number: Int) -> Target { .tcp(host: "127.0.0.1", port: number) }
 
         /// What one look finds, without the time that it took.
-        private struct Looker {
-            enum Outcome { case good, failed, missed }
+        private struct SingleProbeCheck {
+            enum ProbeVerdict { case good, failed, missed }
 
-            var prober = SystemProber()
+            var prober = LiveWorkloadProber()
 
             func callAsFunction(
                 _ target: Target,
                 via: String? = nil,
                 within timeout: Duration = .seconds(20)
-            ) async throws -> Outcome {
+            ) async throws -> ProbeVerdict {
                 let probe = ProbeSettings(workload: "shop/web", name: "up", target: target, timeout: timeout, via: via)
                 let found = try await prober.look(probe)
                 return if case .good = found { .good } else if found == .failed { .failed } else { .missed }
@@ -42,8 +42,8 @@ extension Processes {
         }
 
         @Test func `a web server is judged by its status and its body, and a redirect is not followed`() async throws {
-            let look = Looker()
-            let (page, port) = try await WebServer.serve { web async throws -> (Target, Target) in
+            let look = SingleProbeCheck()
+            let (page, port) = try await TestWebServer.serve { web async throws -> (Target, Target) in
                 #expect(try await look(Self.port(web.port)) == .good)
                 #expect(try await look(Self.page(web)) == .good)
                 #expect(try await look(Self.page(web, body: "well")) == .good)
@@ -63,7 +63,7 @@ extension Processes {
         }
 
         @Test func `a command is good or failed, and what cannot be run is missed`() async throws {
-            let look = Looker()
+            let look = SingleProbeCheck()
             #expect(try await look(.command("exit 0")) == .good)
             #expect(try await look(.command("exit 3")) == .failed)
             #expect(try await look(.command("exec sleep 600"), within: .milliseconds(100)) == .failed)
@@ -72,18 +72,26 @@ extension Processes {
         }
 
         /// Runs `body` with a way to the nodes n-1 and n-2, and the port of the first. Nobody listens where n-2 should be.
-        private func withNodes(_ body: (SSHNodeShell, [String: NodeTarget], Int) async throws -> Void) async throws {
-            try await Scratch.with { scratch in
-                try await SSHServer.with(scratch, addresses: ["127.0.78.1"]) { sshd in
+        private func withNodes(_ body: (SSHNodeShell, [String: NodeSSHTarget], Int) async throws -> Void) async throws {
+            try await ScratchFolder.with { scratch in
+                try await TestSSHServer.with(scratch, addresses: ["127.0.78.1"]) { sshd in
                     let options = SSHNodeShell.Options(
                         credentials: [.privateKeyFile(path: scratch.path("client_key"), passphrase: nil)],
                         hostKeys: .strict(KnownHosts(text: try scratch.text("known_hosts"), source: "known_hosts")),
                         retry: SSHRetryPolicy(attempts: 1)
                     )
-                    let shell = SSHNodeShell(options, time: SystemTime(), on: MultiThreadedEventLoopGroup.singleton)
+                    let shell = SSHNodeShell(
+                        options,
+                        time: MonotonicWallClock(),
+                        on: MultiThreadedEventLoopGroup.singleton
+                    )
                     let nodes = ["n-1", "n-2"].map { name in
-                        let ssh = NodeSSH(host: "127.0.78.\(name.suffix(1))", port: sshd.port, user: NSUserName())
-                        return (name, NodeTarget(node: name, ssh: ssh))
+                        let ssh = NodeSSHAddress(
+                            host: "127.0.78.\(name.suffix(1))",
+                            port: sshd.port,
+                            user: NSUserName()
+                        )
+                        return (name, NodeSSHTarget(node: name, ssh: ssh))
                     }
                     try await body(shell, Dictionary(uniqueKeysWithValues: nodes), sshd.port)
                 }
@@ -92,8 +100,8 @@ extension Processes {
 
         @Test func `through a node the same is seen, and a node that is away is missed, not down`() async throws {
             try await withNodes { shell, nodes, _ in
-                let look = Looker(prober: SystemProber(passage: ProbePassage(shell, nodes: nodes)))
-                try await WebServer.serve { web async throws in
+                let look = SingleProbeCheck(prober: LiveWorkloadProber(passage: ProbeTunnels(shell, nodes: nodes)))
+                try await TestWebServer.serve { web async throws in
                     for target in [Self.page(web, body: "well"), Self.port(web.port), .command("exit 0")] {
                         #expect(try await look(target, via: "n-1") == .good, "\(target)")
                     }
@@ -111,7 +119,7 @@ extension Processes {
 
         @Test func `a gate looks from a node, and the command sees which one comes back`() async throws {
             try await withNodes { shell, nodes, port in
-                let gates = SystemGates(nodes: NodeGates(shell, nodes: nodes))
+                let gates = LiveGateChecker(nodes: OnNodeGateChecker(shell, nodes: nodes))
                 let (host, own) = ("127.0.78.1", GateSettings.ownNode)
                 let looks: [(kind: GateSettings.Kind, via: String, obstacle: String?)] = [
                     (.command(#"test -n "$SSH_CONNECTION" && test "$NODE" = n-1"#), own, nil),
@@ -133,8 +141,8 @@ extension Processes {
         }
 
         @Test func `a watch with probes tells a server's outage from its own sleep`() async throws {
-            try await Site.with { site in
-                try await WebServer.serve { web in
+            try await SSHClusterFixture.with { site in
+                try await TestWebServer.serve { web in
                     let probes = """
                         probes:
                           - {workload: shop/web, name: page, http: "\(web.url)/", every: 250ms, timeout: 20s}

@@ -8,7 +8,7 @@ import Testing
 
 @testable import Monitoring
 
-extension Processes {
+extension EndToEndTests {
     /// A report that asks a Prometheus; here a web server that answers as one would.
     struct PrometheusSourceTests {
         private static let start: Int64 = 1_795_000_000
@@ -34,14 +34,14 @@ extension Processes {
         func `each step holds until the next, the lowest series counts, and where there is no value nobody looked`()
             async throws
         {
-            try await WebServer.serve { web in
+            try await TestWebServer.serve { web in
                 let first: [(Int64, String)] = [
                     (0, "1"), (15, "1"), (30, "0"), (45, "0"), (60, "1"), (300, "1"), (315, "1"),
                 ]
                 let second: [(Int64, String)] = [(60, "NaN"), (75, "1"), (90, "1")]
                 web.answer(Self.matrix([first, second]))
                 let record = try #require(
-                    try await PrometheusSeries(asked: [Self.probe(web.url)]).records(in: Self.window).first
+                    try await PrometheusHistoryReader(asked: [Self.probe(web.url)]).records(in: Self.window).first
                 )
                 #expect(record.id.source == "prometheus" && record.looks == nil)
                 #expect(record.timeline.observed(in: Self.window).duration == .seconds(90 + 15))
@@ -50,7 +50,7 @@ extension Processes {
         }
 
         @Test func `a refusal of the query, another server and none at all are told in one line`() async throws {
-            try await WebServer.serve { web in
+            try await TestWebServer.serve { web in
                 web.answer(#"{"status":"error","errorType":"bad_data","error":"parse error"}"#)
                 await Self.expect("parse error", asking: Self.probe(web.url))
                 web.answer("<html>")
@@ -59,13 +59,13 @@ extension Processes {
             let nobody = Self.probe("http://127.0.0.1:1")
             await Self.expect("refuses the connection", asking: nobody)
             // One that the settings name is said, and the report is drawn up without it.
-            #expect(try await PrometheusSeries(named: [nobody]).records(in: Self.window).isEmpty)
+            #expect(try await PrometheusHistoryReader(named: [nobody]).records(in: Self.window).isEmpty)
         }
 
         private static func expect(_ text: String, asking probe: ProbeSettings) async {
             await #expect {
-                _ = try await PrometheusSeries(asked: [probe]).records(in: window)
-            } throws: { ($0 as? Objection).map { "\($0)".contains(text) } ?? false }
+                _ = try await PrometheusHistoryReader(asked: [probe]).records(in: window)
+            } throws: { ($0 as? UserError).map { "\($0)".contains(text) } ?? false }
         }
     }
 }

@@ -3,7 +3,7 @@ import Foundation
 import Simulation
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// Unattended maintenance that the release 1260579e has begun. Its windows have passed, so each test has its own.
     struct ReleasedMaintenanceTests {
         /// The settings of each service, without the windows.
@@ -20,15 +20,15 @@ extension Processes {
 
         @Test(arguments: ["maintain", "agent"])
         func `a window that was done is not done again, and the next one is`(service: String) async throws {
-            try await ReleasedSite.with(state: service) { site in
-                func look(in window: ReleasedSite.Window) async throws -> JSONValue {
+            try await OldReleaseFixture.with(state: service) { site in
+                func look(in window: OldReleaseFixture.Window) async throws -> FakeAPIJSONValue {
                     let lines = try #require(Self.settings[service])
                     try site.writeSettings("\(lines)\nwindows: [\(window.text)]")
                     try await site.run("\(service) --once --state-dir state").omits("damaged")
                     return try await site.status()
                 }
                 await site.annotate("worker-5", ["evenkeel.io/hold": "2099-01-02"])
-                let (done, record) = (ReleasedSite.Window(from: -60, to: 120), "state/maintenance/record.json")
+                let (done, record) = (OldReleaseFixture.Window(from: -60, to: 120), "state/maintenance/record.json")
                 try site.scratch.replace(Self.doneWindow, with: "\(done.closing.milliseconds)", in: record)
                 let released = try await site.status()
                 #expect(released.at("state") == "finished")
@@ -38,7 +38,7 @@ extension Processes {
                 #expect(same.at("maintenance.entries") == [])
                 #expect(await site.evictions() == [])
 
-                let next = try await look(in: ReleasedSite.Window(from: -60, to: 180))
+                let next = try await look(in: OldReleaseFixture.Window(from: -60, to: 180))
                 #expect(next.at("run") != released.at("run"))
                 #expect(next.at("state") == "finished")
                 #expect(next.at("nodes.node") == ["worker-9"])
@@ -49,8 +49,8 @@ extension Processes {
 
         @Test(arguments: waitingRuns)
         func `a run that waits is continued in its next window, and not before`(state: String) async throws {
-            try await ReleasedSite.with(state: state) { site in
-                func look(in window: ReleasedSite.Window) async throws -> JSONValue {
+            try await OldReleaseFixture.with(state: state) { site in
+                func look(in window: OldReleaseFixture.Window) async throws -> FakeAPIJSONValue {
                     let entry = #"playbook: playbook.yaml, selector: "\#(Self.selector("worker-8,worker-9"))""#
                     try site.writeSettings("maintenance: [{\(entry), windows: [\(window.text)]}]")
                     try await site.run("maintain --once --state-dir state").omits("waits for a person")
@@ -58,14 +58,16 @@ extension Processes {
                 }
                 let run = try await site.status().at("run")
                 // The first window is closed. Too little is left of the second one for a wave.
-                for window in [ReleasedSite.Window(from: 120, to: 240), ReleasedSite.Window(from: -120, to: 3)] {
+                for window in [
+                    OldReleaseFixture.Window(from: 120, to: 240), OldReleaseFixture.Window(from: -120, to: 3),
+                ] {
                     let status = try await look(in: window)
                     #expect(status.at("run") == run)
                     #expect(status.at("nodesDone") == 0)
                     #expect(await site.evictions() == [])
                 }
 
-                let status = try await look(in: ReleasedSite.Window(from: -60, to: 180))
+                let status = try await look(in: OldReleaseFixture.Window(from: -60, to: 180))
                 #expect(status.at("run") == run)
                 #expect(status.at("state") == "finished")
                 #expect(status.at("nodesDone") == 2)
@@ -76,9 +78,9 @@ extension Processes {
 
         @Test(arguments: waitingRuns)
         func `a run that waits keeps its window when a person resumes it`(state: String) async throws {
-            try await ReleasedSite.with(state: state) { site in
+            try await OldReleaseFixture.with(state: state) { site in
                 let released = "sun,mon,tue,wed,thu,fri,sat 06:12-08:15 UTC"
-                let closed = ReleasedSite.Window(from: 120, to: 240)
+                let closed = OldReleaseFixture.Window(from: 120, to: 240)
                 try site.scratch.replace(released, with: closed.text, in: "state/origin.json")
                 try site.writeSettings("")
                 try await site.kill("resume --state-dir state", at: "waits for the maintenance window")

@@ -4,11 +4,11 @@ import Simulation
 import Storage
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// `evenkeel report`, `watch`, `history export` and `import` as processes.
     struct ReportTests {
         @Test func `a killed watcher vouches for no time but what it wrote`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 let watch = "watch --config evenkeel.yaml --state-dir state"
                 for _ in 0..<2 { try await site.kill(watch, at: "watching 3 workloads and 5 nodes") }
                 let period = try await site.run("report --state-dir state --last 1h --output json").json
@@ -25,9 +25,14 @@ extension Processes {
             name: String,
             known: String
         ) async throws {
-            try await Scratch.with { scratch in
-                let begun = Site.now + .seconds(-60)
-                let journal = try await SmallShop.record("r-1", at: begun, healthy: [(0, 3), (30, 3)], in: scratch)
+            try await ScratchFolder.with { scratch in
+                let begun = SSHClusterFixture.now + .seconds(-60)
+                let journal = try await SmallShopSnapshot.record(
+                    "r-1",
+                    at: begun,
+                    healthy: [(0, 3), (30, 3)],
+                    in: scratch
+                )
                 try await journal.record(.resumed, run: "r-1", at: begun)
                 try await scratch.run("report --state-dir . \(option) \(name)", exits: 64)
                     .complains("\(option) \(name): no such ", known)
@@ -42,17 +47,23 @@ extension Processes {
             (header, "is truncated after line 1"),
         ])
         func `a history that is refused leaves no folder behind`(text: String, clue: String) async throws {
-            try await Scratch.with { scratch in
+            try await ScratchFolder.with { scratch in
                 try await scratch.run("history import - --state-dir new", exits: 1, input: text).complains(clue)
                 #expect(!scratch.has("new"))
             }
         }
 
         @Test func `a record that a refused run left empty is no second cluster to choose from`() async throws {
-            try await Scratch.with { scratch in
+            try await ScratchFolder.with { scratch in
                 for name in ["customer-a", "customer-b"] {
                     let journal = try SQLiteJournal.open(path: scratch.path("state/evenkeel/\(name)/journal.sqlite"))
-                    let run = RunRecord(id: "run-1", startedAt: Site.now, startedBy: "ops@a", cluster: name, plan: "")
+                    let run = RunRecord(
+                        id: "run-1",
+                        startedAt: SSHClusterFixture.now,
+                        startedBy: "ops@a",
+                        cluster: name,
+                        plan: ""
+                    )
                     if name == "customer-b" { try await journal.begin(run) }
                     try journal.close()
                 }

@@ -3,20 +3,23 @@ import Simulation
 import TestSupport
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// `evenkeel run` as a process against the practice API and a real sshd.
     struct RunTests {
         @Test func `every node is serviced once and given back, as events, history and reports tell`() async throws {
-            try await Site.planned(isBystanderCordoned: true) { site in
+            try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
                 let result = try await site.finish("run plan.json --output json")
-                #expect(await site.cordoned() == [Site.bystander], "what somebody else has cordoned stays so")
+                #expect(
+                    await site.cordoned() == [SSHClusterFixture.bystander],
+                    "what somebody else has cordoned stays so"
+                )
                 #expect(result.errorLines.last?.hasSuffix("finished") == true, result.transcript)
                 // The report is the only thing on standard output.
                 let totals = try result.json.at("totals")
                 #expect(totals.at("nodes") == 4 && totals.at("returned") == 4 && totals.at("secondsBelowBudget") == 0)
                 for reason in ["MaintenanceStarted", "MaintenanceDrained", "MaintenanceFinished"] {
                     let nodes = await site.events(reason).compactMap { $0.at("involvedObject.name").string }
-                    #expect(nodes.sorted() == Site.workers, "\(reason)")
+                    #expect(nodes.sorted() == SSHClusterFixture.workers, "\(reason)")
                 }
                 try await site.finish("run plan.json").says("has carried this plan out")
                 try await expectHistory(site)
@@ -24,7 +27,7 @@ extension Processes {
             }
         }
 
-        private func expectHistory(_ site: Site) async throws {
+        private func expectHistory(_ site: SSHClusterFixture) async throws {
             try await site.run("history").prints("finished", "4 of 4")
             try await site.run("history show worker-1").omits("worker-2:")
                 .prints("started by ops@", "worker-1: cordoned", "worker-1: uncordoned", "now: done", "plan ")
@@ -33,12 +36,12 @@ extension Processes {
             try await site.run("history show nobody", exits: 1).complains()
         }
 
-        private func expectReports(_ site: Site) async throws {
+        private func expectReports(_ site: SSHClusterFixture) async throws {
             try site.configure("objectives: [{workload: shop/*, availability: 99.9%}]")
-            let report = "report --state-dir \(Site.record) --output"
+            let report = "report --state-dir \(SSHClusterFixture.record) --output"
             let period = try await site.run("\(report) json --last 1h").json
             #expect(period.at("changes.services") == 4 && period.at("totals.secondsObserved").figure > 0)
-            #expect(period.at("nodes.node").strings == Site.workers)
+            #expect(period.at("nodes.node").strings == SSHClusterFixture.workers)
             #expect(period.at("objectives.workload").strings == ["shop/*"])
             #expect(try await site.run("\(report) csv --last 1h").output.hasPrefix("cluster,from,to,scope,"))
             #expect(try await site.run("\(report) openmetrics --last 1h").output.hasSuffix("\n# EOF\n"))
@@ -47,9 +50,11 @@ extension Processes {
         }
 
         @Test func `a plan reckons with what earlier runs took, also where their history is carried`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 func reckoning(_ options: String = "") async throws -> String {
-                    let plan = try await site.run("plan maintenance \(Site.selection) --verbose \(options)")
+                    let plan = try await site.run(
+                        "plan maintenance \(SSHClusterFixture.selection) --verbose \(options)"
+                    )
                     return plan.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
                 }
                 let defaults = "2 min to 10 min for the playbook on a node"
@@ -60,7 +65,8 @@ extension Processes {
                     #expect(try await site.finish("run plan.json --quiet").prints("worker-1").errors == "")
                     try site.scratch.remove("serviced")
                 }
-                let carry = #""$0" history export --state-dir \#(Site.record) | "$0" history import - --state-dir here"#
+                let carry =
+                    #""$0" history export --state-dir \#(SSHClusterFixture.record) | "$0" history import - --state-dir here"#
                 #expect(try await site.shell(carry).output.hasPrefix("here has, each once: 2 runs, "))
                 let measured = try await reckoning()
                 try site.scratch.remove("state")
@@ -73,27 +79,27 @@ extension Processes {
         }
 
         @Test func `neither a run that died at its end nor a cluster of the same name is in the way`() async throws {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 // The line is written before the lease is given back; which of the two the kill meets does not matter.
                 _ = try await site.tool.run(["run", "plan.json"]) { $0.hasSuffix("finished") }
                 try await site.finish("run plan.json")
                 // As if another cluster had been recorded there.
-                try site.scratch.write("0f0f0f0f-0000\n", to: "\(Site.record)/cluster")
+                try site.scratch.write("0f0f0f0f-0000\n", to: "\(SSHClusterFixture.record)/cluster")
                 try await site.plan()
                 try await site.run("run plan.json")
                 let folders = try site.scratch.names(in: "state/evenkeel")
                 #expect(folders.count == 2 && folders.allSatisfy { $0.hasPrefix("practice") }, "\(folders)")
-                try await site.run("run plan.json --state-dir \(Site.record)", exits: 1)
+                try await site.run("run plan.json --state-dir \(SSHClusterFixture.record)", exits: 1)
                     .says("holds the runs of another cluster")
             }
         }
 
         @Test func `without a run, a login or the plan's own cluster, a command says so and stops`() async throws {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 for command in ["resume", "abort", "pause", "status", "history"] {
                     try await site.run(command, exits: 1).complains("no run")
                 }
-                func refusal(with file: String, as text: String?) async throws -> Tool.Result {
+                func refusal(with file: String, as text: String?) async throws -> EvenkeelProcess.CommandOutput {
                     try site.scratch.move(file, to: "kept")
                     if let text { try site.scratch.write(text, to: file, mode: 0o600) }
                     let result = try await site.run("run plan.json --quiet", exits: 1)
@@ -118,7 +124,7 @@ extension Processes {
         }
 
         /// The run halts in one line that names the step, the node that stays cordoned, and the way on.
-        private func expectHalt(_ site: Site, because reason: String) async throws {
+        private func expectHalt(_ site: SSHClusterFixture, because reason: String) async throws {
             let result = try await site.run("run plan.json --quiet", exits: 4)
             result.complains("worker-", "step \u{201C}count\u{201D}", reason, "evenkeel resume")
             let cordoned = await site.cordoned()
@@ -128,7 +134,7 @@ extension Processes {
 
         @Test func `a failed step is one clear line, and the same plan tries it again`() async throws {
             let script = #"test -e "$(dirname "$SERVICED")/repaired" || { echo the disk is full >&2; exit 3; }"#
-            try await Site.planned(script: "\(script)\n\(Site.counting)") { site in
+            try await SSHClusterFixture.planned(script: "\(script)\n\(SSHClusterFixture.counting)") { site in
                 try await expectHalt(site, because: "exit status 3")
                 try site.scratch.write("", to: "repaired")
                 try await site.run("run plan.json")
@@ -137,14 +143,14 @@ extension Processes {
         }
 
         @Test(.thorough) func `a step that outlives its timeout is one clear line`() async throws {
-            try await Site.with(script: "tail -f /dev/null", timeout: "1s") { site in
+            try await SSHClusterFixture.with(script: "tail -f /dev/null", timeout: "1s") { site in
                 try await site.plan()
                 try await expectHalt(site, because: "ran out of time after 1s")
             }
         }
 
         @Test func `a run goes on in the background, and status names what is drained by hand later`() async throws {
-            try await Site.planned { site in
+            try await SSHClusterFixture.planned { site in
                 try await site.run("run plan.json --detach").says("continues in the background")
                 #expect(try await site.finish("status --wait").output.hasPrefix("DONE"))
                 let (drained, wayBack) = ("worker-2 was drained by ops@", "evenkeel uncordon worker-2")
@@ -156,7 +162,7 @@ extension Processes {
         }
 
         @Test func `evenkeel maintain serves each node once in a window, unless it is paused`() async throws {
-            try await Site.with { site in
+            try await SSHClusterFixture.with { site in
                 try site.configure("maintenance: [{playbook: count.yaml, selector: role!=bystander, windows: []}]")
                 try await site.run("maintain --once", exits: 64).says("name a window")
                 try site.scratch.replace("[]", with: #"["daily 00:00-24:00"], paused: true"#, in: "evenkeel.yaml")

@@ -13,18 +13,18 @@ private let hasAccounts =
         FileManager.default.isExecutableFile(atPath: "/usr/bin/\($0)")
     }
 
-extension Processes {
+extension EndToEndTests {
     /// Where a secret could show: everything that a run writes, and the arguments of every process meanwhile.
     struct SecretTests {
         private static let ends: [(String, Int32)] = [
-            (#"echo "the server refused $TOKEN" >&2; exit 1"#, 4), ("exit 3", 4), (Site.counting, 0),
+            (#"echo "the server refused $TOKEN" >&2; exit 1"#, 4), ("exit 3", 4), (SSHClusterFixture.counting, 0),
         ]
 
-        @Test(arguments: Thoroughness.cases(1, among: ends))
+        @Test(arguments: TestThoroughness.cases(1, among: ends))
         func `a secret is in no journal, output, error, report or process list`(end: String, status: Int32) async throws
         {
             let telling = #"echo "token: $TOKEN"; echo "token: $TOKEN" >&2"#
-            try await Site.with(script: "\(telling)\n\(listing)\n\(end)") { site in
+            try await SSHClusterFixture.with(script: "\(telling)\n\(listing)\n\(end)") { site in
                 // Quotes and spaces, so that no escaped form of it hides from the search either.
                 try site.requireToken(#"hunter2 "of" wolves"#)
                 try await site.plan()
@@ -44,7 +44,7 @@ extension Processes {
         private static let account = "evenkeel-ops"
 
         /// Lets the real sudo of this machine know an account that only sshd's own view of the machine has.
-        private static func accounts(_ scratch: Scratch) -> String {
+        private static func accounts(_ scratch: ScratchFolder) -> String {
             """
             for file in passwd shadow sudoers; do cp -p /etc/$file \(scratch.folder)/$file; done
             echo '\(account):x:4242:4242::\(scratch.folder):/bin/sh' >>\(scratch.folder)/passwd
@@ -73,7 +73,12 @@ extension Processes {
             """
 
         /// Runs the plan with this password in its file, and answers what the terminal shows.
-        private func screen(password: String, options: String, exits code: Int32, _ site: Site) async throws -> String {
+        private func screen(
+            password: String,
+            options: String,
+            exits code: Int32,
+            _ site: SSHClusterFixture
+        ) async throws -> String {
             try site.scratch.write("\(password)\n", to: "password", mode: 0o600)
             let run = try await site.tool.shell(
                 "COMMAND='run plan.json --verbose --log-file debug.log \(options)'\n" + Self.typing
@@ -85,8 +90,8 @@ extension Processes {
         }
 
         @Test func `a wrong password stops the run early, and no password or passphrase ever shows`() async throws {
-            let script = "echo \"step as $(id -un)\"\n\(listing)\n\(Site.counting)"
-            try await Site.with(script: script, machine: Self.accounts) { site in
+            let script = "echo \"step as $(id -un)\"\n\(listing)\n\(SSHClusterFixture.counting)"
+            try await SSHClusterFixture.with(script: script, machine: Self.accounts) { site in
                 // Whoever types must not have it in his arguments either.
                 try site.scratch.write("correct horse battery\n", to: "phrase")
                 try await site.shell(#"ssh-keygen -q -p -P '' -N "$(cat phrase)" -f client_key"#)

@@ -16,7 +16,7 @@ struct ShellAssignmentTests {
 
     @Test(arguments: sameAsShell)
     func `a value is the one that sh gives`(line: String, value: String) async throws {
-        let assignment = try #require(try ShellAssignment(line: line[...]))
+        let assignment = try #require(try EnvFileAssignment(line: line[...]))
         #expect(assignment.name == "A" && assignment.value == value, "\(assignment)")
         let script = line + "\nprintf %s \"$A\""
         let shell = try await Subprocess.run(.name("sh"), arguments: ["-c", script], output: .string(limit: 1000))
@@ -25,7 +25,7 @@ struct ShellAssignmentTests {
 
     @Test(arguments: ["two words", "a&b", "it's", #"hunter2 "of" wolves"#, "https://host/?a=1&b=(2)"])
     func `a value that is no single word for a shell is taken as it stands`(value: String) throws {
-        #expect(try ShellAssignment(line: "A=\(value)")?.value == value)
+        #expect(try EnvFileAssignment(line: "A=\(value)")?.value == value)
     }
 
     @Test(arguments: [
@@ -40,7 +40,7 @@ struct ShellAssignmentTests {
         try #require(
             FileManager.default.createFile(atPath: file, contents: text, attributes: [.posixPermissions: 0o600])
         )
-        let refusal = "\(try #require(#expect(throws: Objection.self) { try InputValues.read(file: file) }))"
+        let refusal = "\(try #require(#expect(throws: UserError.self) { try PlaybookInputParser.read(file: file) }))"
         #expect(refusal.hasPrefix("\(file):3: ") && !refusal.contains("wolves"), "\(refusal)")
     }
 }

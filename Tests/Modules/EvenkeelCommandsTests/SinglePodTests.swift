@@ -1,11 +1,11 @@
 import Simulation
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// A workload of one pod, whose users notice little or nothing.
     struct SinglePodTests {
         /// A `crictl` that knows no image, and writes down what it pulls.
-        private static func machine(_ scratch: Scratch) -> String {
+        private static func machine(_ scratch: ScratchFolder) -> String {
             """
             mkdir -p '\(scratch.path("tools"))'
             mount --bind '\(scratch.path("tools"))' /usr/local/sbin
@@ -23,8 +23,10 @@ extension Processes {
         @Test(arguments: [true, false])
         func `only a single pod's image is pulled ahead, unless the policy says no`(pulls: Bool) async throws {
             // The step takes long enough for a pull beside it.
-            let (script, cluster) = ("sleep 1; \(Site.counting)", Site.cluster().adding([Site.solo]))
-            try await Site.with(script: script, cluster: cluster, machine: Self.machine) { site in
+            let (script, cluster) = (
+                "sleep 1; \(SSHClusterFixture.counting)", SSHClusterFixture.cluster().adding([SSHClusterFixture.solo])
+            )
+            try await SSHClusterFixture.with(script: script, cluster: cluster, machine: Self.machine) { site in
                 try await site.plan()
                 if !pulls { try site.configure("policy: {pullImages: false}") }
                 let result = try await site.run("run plan.json")
@@ -35,11 +37,11 @@ extension Processes {
 
         @Test(arguments: [true, false])
         func `the new pod is ready before the old one stops, by annotation or policy`(asks: Bool) async throws {
-            var solo = Site.solo
+            var solo = SSHClusterFixture.solo
             if asks { solo.value["metadata", "annotations"] = ["evenkeel.io/move": "start-first"] }
             // No eviction would ever be allowed.
-            let cluster = Site.cluster().adding([solo, .budget("shop", "solo", maxUnavailable: 0)])
-            try await Site.with(cluster: cluster) { site in
+            let cluster = SSHClusterFixture.cluster().adding([solo, .budget("shop", "solo", maxUnavailable: 0)])
+            try await SSHClusterFixture.with(cluster: cluster) { site in
                 if !asks { try site.configure("policy: {startFirst: true}") }
                 try await site.plan()
                 try await site.finish("run plan.json --state-dir state")

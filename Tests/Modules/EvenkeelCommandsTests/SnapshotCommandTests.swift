@@ -6,7 +6,7 @@ struct SnapshotCommandTests {
     private let plan = "plan maintenance --max-out 2 --output json"
 
     @Test func `an anonymous snapshot gives the plan of the live cluster but for the names`() async throws {
-        try await PracticeSite.with { site in
+        try await APIOnlyFixture.with { site in
             let live = try await site.run(plan).prints("nodeUIDs")
             let taken = try await site.run("snapshot --anonymous --names names.tsv -o site.json.gz")
             #expect(taken.prints(exactly: "").says("5 nodes, 9 pods").errorLines.count == 1)
@@ -25,7 +25,7 @@ struct SnapshotCommandTests {
     }
 
     @Test func `a snapshot that people have already is made small and anonymous too`() async throws {
-        try await SmallShop.with { scratch in
+        try await SmallShopSnapshot.with { scratch in
             let whole = try await scratch.run("\(plan) --snapshot shop.json")
             for options in ["", "--anonymous --names names.tsv"] {
                 try await scratch.run("snapshot --snapshot shop.json -o small.gz \(options)")
@@ -39,7 +39,7 @@ struct SnapshotCommandTests {
     }
 
     @Test func `a note about the source is a sentence`() async throws {
-        try await SmallShop.with { scratch in
+        try await SmallShopSnapshot.with { scratch in
             let pod =
                 #"{"kind":"Pod","apiVersion":"v1","metadata":{"namespace":"shop","name":"lost"},"#
                 + #""spec":{"nodeName":"gone"}}"#
@@ -50,7 +50,7 @@ struct SnapshotCommandTests {
     }
 
     /// Names by what stands for them.
-    private static func names(in scratch: Scratch) -> [String: String] {
+    private static func names(in scratch: ScratchFolder) -> [String: String] {
         let pairs = scratch.lines("names.tsv").map { $0.split(separator: "\t").map(String.init) }
         return Dictionary(uniqueKeysWithValues: pairs.map { ($0[1], $0[0]) })
     }

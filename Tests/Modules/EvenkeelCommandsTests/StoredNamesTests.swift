@@ -10,7 +10,7 @@ import Testing
 /// edited by hand, and `EVENKEEL_RECORD` does not write it.
 struct StoredNamesTests {
     @Test func `every type keeps its coding keys and its raw values`() throws {
-        let file = Golden.folder().appending(path: "stored-names.txt")
+        let file = GoldenFile.folder().appending(path: "stored-names.txt")
         let pinned = try String(contentsOf: file, encoding: .utf8).split(separator: "\n").map(String.init)
         var unmatched = Dictionary(pinned.map { ($0, 1) }, uniquingKeysWith: +)
         for (line, types) in try Self.typesByLine() {

@@ -1,14 +1,18 @@
 import Foundation
 import Testing
 
-extension Processes {
+extension EndToEndTests {
     /// The screens on a real terminal, which tmux plays.
     @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil))
     struct TerminalTests {
         @Test(arguments: [80, 100, 200])
         func `plan, run, status and report fit the screen, and a run leaves only its lines`(width: Int) async throws {
-            try await Site.with { site in
-                let plan = try await Self.show("plan maintenance \(Site.selection) --save plan.json", width, site)
+            try await SSHClusterFixture.with { site in
+                let plan = try await Self.show(
+                    "plan maintenance \(SSHClusterFixture.selection) --save plan.json",
+                    width,
+                    site
+                )
                 #expect(plan.first?.hasPrefix("OK  All 4 selected nodes can be maintained.") == true, "\(plan)")
                 let run = try await Self.show("run plan.json", width, site)
                 #expect(run.contains { $0.contains("back in service") })
@@ -20,7 +24,7 @@ extension Processes {
         }
 
         /// Types a command, and reads the screen once it has ended.
-        private static func show(_ command: String, _ width: Int, _ site: Site) async throws -> [String] {
+        private static func show(_ command: String, _ width: Int, _ site: SSHClusterFixture) async throws -> [String] {
             try site.scratch.write("exec env -u NO_COLOR \"$1\" \(command)\n", to: "typed")
             let script = #"""
                 screen() { tmux -S screen.socket "$@"; }

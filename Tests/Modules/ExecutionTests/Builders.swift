@@ -4,7 +4,7 @@ import Execution
 import Planning
 import Rollout
 
-extension RolloutOutline {
+extension RunSpec {
     /// Every node has the same steps.
     init(_ waves: [[String]], steps: [String] = ["patch"]) {
         self.init(
@@ -14,24 +14,36 @@ extension RolloutOutline {
     }
 
     /// The same job for every node; whether it is needed is asked where there is something to prepare and to do.
-    func nodeJobs(_ steps: [PlaybookStep], after preparations: [PlaybookStep]) -> [String: NodeJob] {
+    func nodeJobs(_ steps: [PlaybookStep], after preparations: [PlaybookStep]) -> [String: NodePlaybookJob] {
         let needed = preparations.isEmpty || steps.isEmpty ? nil : "ask"
         return self.steps.keys.reduce(into: [:]) { jobs, name in
-            let node = NodeTarget(node: name, ssh: NodeSSH(host: name, port: 22, user: "root"))
-            jobs[name] = NodeJob(target: node, needed: needed, preparations: preparations, steps: steps, variables: [:])
+            let node = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
+            jobs[name] = NodePlaybookJob(
+                target: node,
+                needed: needed,
+                preparations: preparations,
+                steps: steps,
+                variables: [:]
+            )
         }
     }
 }
 
-extension Rollout {
-    init(_ outline: RolloutOutline, after events: [Event], at instant: Instant = Voyage.start) {
+extension RunStateMachine {
+    init(_ outline: RunSpec, after events: [RunEvent], at instant: Instant = RunSimulation.start) {
         self.init(outline)
         for event in events { apply(event, at: instant) }
     }
 }
 
 extension RunRecord {
-    static let first = RunRecord(id: "run-1", startedAt: Voyage.start, startedBy: "ops@a", cluster: "sim", plan: "")
+    static let first = RunRecord(
+        id: "run-1",
+        startedAt: RunSimulation.start,
+        startedBy: "ops@a",
+        cluster: "sim",
+        plan: ""
+    )
 }
 
 extension Node {
@@ -55,14 +67,14 @@ extension Cluster {
     }
 }
 
-extension Conclusion {
+extension RunConclusion {
     /// Nil where the run did not halt.
     var whyHalted: String? { if case .halted(let reason) = self { reason } else { nil } }
 }
 
-extension Event {
-    static let firstWave = Event.waveAdmitted(wave: 1, healthy: [])
-    static let patched = Event.stepFinished(node: "a", step: 0, report: StepReport(name: "patch", outcome: .done))
+extension RunEvent {
+    static let firstWave = RunEvent.waveAdmitted(wave: 1, healthy: [])
+    static let patched = RunEvent.stepFinished(node: "a", step: 0, report: StepReport(name: "patch", outcome: .done))
 
     var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
     var isCordon: Bool { if case .cordoned = self { true } else { false } }

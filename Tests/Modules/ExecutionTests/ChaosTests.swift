@@ -17,19 +17,19 @@ struct ChaosTests {
     private static let asked = environment["EVENKEEL_CAMPAIGNS"].flatMap { UInt64($0) }
     private static let isLong = asked != nil || environment["EVENKEEL_SOAK"] != nil
     private static let nodes = isLong ? 200 : 60
-    private static let count = asked ?? (isLong ? 200 : UInt64(Thoroughness.cases(2, of: 5)))
+    private static let count = asked ?? (isLong ? 200 : UInt64(TestThoroughness.cases(2, of: 5)))
     static let seeds: [UInt64] = Array(1...count)
 
     @Test(arguments: seeds) func `whatever happens, the campaign stands in a documented state`(seed: UInt64) throws {
         var random = SplitMix(seed: seed ^ 0xC0FFEE)
-        var voyage = Voyage(seed: seed, workers: Self.nodes, apps: Self.nodes / 6, waveSize: 1 + random.below(6))
-        voyage.judge = CalmJudge()
+        var voyage = RunSimulation(seed: seed, workers: Self.nodes, apps: Self.nodes / 6, waveSize: 1 + random.below(6))
+        voyage.judge = AllNodesReadyValidator()
         voyage.outline.maxFailures = 1 + random.below(3)
         voyage.outline.undoesFailures = random.chance(50)
-        voyage.outline.deadlines = Deadlines(drain: .seconds(1800), nodeReady: .seconds(300), recover: .seconds(1800))
+        voyage.outline.deadlines = RunTimeouts(drain: .seconds(1800), nodeReady: .seconds(300), recover: .seconds(1800))
         voyage.allowUndo()
         voyage.change { state in
-            state.faults = Remains.Faults(stepFails: 3, connectionFails: 1, neverReady: 2)
+            state.faults = SimulatedWorld.FaultSettings(stepFails: 3, connectionFails: 1, neverReady: 2)
             state.plant(troubles: Self.nodes / 4, within: Self.nodes * 60)
             state.plant(colleagues: Self.nodes / 6, within: Self.nodes * 60)
         }
@@ -60,12 +60,12 @@ struct ChaosTests {
     }
 
     /// Replays the journal as `status` does: each node has its words, and what is cordoned is known to be so.
-    private func explain(_ voyage: Voyage, _ conclusion: Conclusion?, _ comment: Comment) {
-        let outline = RolloutOutline(waves: voyage.outline.waves, steps: [:])
-        let rollout = Rollout(outline, after: voyage.events, at: voyage.stage.now)
+    private func explain(_ voyage: RunSimulation, _ conclusion: RunConclusion?, _ comment: Comment) {
+        let outline = RunSpec(waves: voyage.outline.waves, steps: [:])
+        let rollout = RunStateMachine(outline, after: voyage.events, at: voyage.stage.now)
         if conclusion != nil { #expect(rollout.conclusion == conclusion, comment) }
         if case .halted(let reason) = conclusion { #expect(!reason.isEmpty, comment) }
-        let words = NodeWords(rollout, reason: rollout.stopping, isAtWork: false)
+        let words = NodeStatusText(rollout, reason: rollout.stopping, isAtWork: false)
         for name in voyage.waves.joined() { #expect(!words.text(of: name).isEmpty, comment) }
         let cordoned = Set(voyage.state.nodes.values.filter { $0.cordonOwner == "run-1" }.map(\.name))
         let known = Set(rollout.cordonedNodes)
@@ -75,8 +75,9 @@ struct ChaosTests {
 }
 
 /// A wave may start only while all other nodes are Ready.
-struct CalmJudge: WaveJudge {
-    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveVerdict {
+struct AllNodesReadyValidator: WaveValidator {
+    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
+    {
         let lost = cluster.nodes.filter { !$0.ready && !$0.unschedulable }.map(\.name)
         return lost.isEmpty ? .holds() : .refuted(reason: "\(lost[0]) is not Ready")
     }

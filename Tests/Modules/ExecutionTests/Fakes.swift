@@ -7,24 +7,29 @@ import Rollout
 import TestSupport
 
 /// A campaign of one node a wave on fakes, in which no time passes.
-struct Rig {
+struct RunExecutorFixture {
     let control: FakeControl
     let shell: FakeShell
     let journal: FakeJournal
-    var outline: RolloutOutline
+    var outline: RunSpec
     var preparations: [PlaybookStep] = []
     var steps = [PlaybookStep(name: "patch", run: "true")]
-    var judge: any WaveJudge = EveryWaveHolds()
-    var switchOver: SwitchOver?
-    var time = HandTime(at: Voyage.start)
+    var judge: any WaveValidator = AlwaysAcceptValidator()
+    var switchOver: PrimarySwitchover?
+    var time = ManualClock(at: RunSimulation.start)
 
-    init(_ nodes: [String] = ["a"], on control: FakeControl = .init(), shell: FakeShell = .init(), past: [Event] = []) {
+    init(
+        _ nodes: [String] = ["a"],
+        on control: FakeControl = .init(),
+        shell: FakeShell = .init(),
+        past: [RunEvent] = []
+    ) {
         (self.control, self.shell, journal) = (control, shell, FakeJournal(past))
-        outline = RolloutOutline(nodes.map { [$0] })
+        outline = RunSpec(nodes.map { [$0] })
     }
 
-    func process(report: @escaping @Sendable (RunNews) -> Void = { _ in }) -> CampaignRun {
-        CampaignRun(
+    func process(report: @escaping @Sendable (RunUpdate) -> Void = { _ in }) -> RunExecutor {
+        RunExecutor(
             RunSetup(run: .first, outline: outline, jobs: outline.nodeJobs(steps, after: preparations)),
             control: control,
             shell: shell,
@@ -38,9 +43,9 @@ struct Rig {
 }
 
 /// A cluster that does what it is told and shows it at once.
-actor FakeControl: ClusterControl {
+actor FakeControl: ClusterMaintenanceAPI {
     private var cluster: Cluster
-    private var watchers: [AsyncThrowingStream<ClusterObservation, any Error>.Continuation] = []
+    private var watchers: [AsyncThrowingStream<ClusterWatchEvent, any Error>.Continuation] = []
     var leaseHolder: String?
     private(set) var writes: [String] = []
     /// Nodes that were closed once they were empty.
@@ -65,13 +70,13 @@ actor FakeControl: ClusterControl {
 
     func snapshot() -> Cluster { cluster }
 
-    nonisolated func observe() -> AsyncThrowingStream<ClusterObservation, any Error> {
-        let (stream, continuation) = AsyncThrowingStream<ClusterObservation, any Error>.makeStream()
+    nonisolated func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
+        let (stream, continuation) = AsyncThrowingStream<ClusterWatchEvent, any Error>.makeStream()
         Task { await self.add(continuation) }
         return stream
     }
 
-    private func add(_ watcher: AsyncThrowingStream<ClusterObservation, any Error>.Continuation) {
+    private func add(_ watcher: AsyncThrowingStream<ClusterWatchEvent, any Error>.Continuation) {
         watchers.append(watcher)
         watcher.yield(.snapshot(cluster))
     }
@@ -94,7 +99,7 @@ actor FakeControl: ClusterControl {
     func settle() async throws {
         guard let waits else { return }
         waits.yield()
-        try await HandTime().sleep(until: Instant(milliseconds: 0))
+        try await ManualClock().sleep(until: Instant(milliseconds: 0))
     }
 
     func returning() -> [String] { waits == nil ? [] : ["a"] }
@@ -103,7 +108,7 @@ actor FakeControl: ClusterControl {
 
     func mark(node: String, owner: String) throws {
         writes.append("mark \(node) for \(owner)")
-        if unmarkable.contains(node) { throw ControlError.refused("patch nodes is forbidden") }
+        if unmarkable.contains(node) { throw ClusterAPIError.refused("patch nodes is forbidden") }
     }
 
     func unmark(node: String) { writes.append("unmark \(node)") }
@@ -156,13 +161,13 @@ actor FakeShell: NodeShell {
     private let endsWhenTold: Bool
     private let hanging = AsyncStream.makeStream(of: Void.self)
     private let told = AsyncStream.makeStream(of: StepReport.Outcome.self)
-    private let beforeScript: @Sendable (StepPass) async throws -> Void
+    private let beforeScript: @Sendable (StepGuard) async throws -> Void
 
     init(
         _ outcome: StepReport.Outcome = .done,
         hangingOn stuck: String? = nil,
         endsWhenTold: Bool = false,
-        beforeScript: @escaping @Sendable (StepPass) async throws -> Void = { _ in }
+        beforeScript: @escaping @Sendable (StepGuard) async throws -> Void = { _ in }
     ) {
         (self.outcome, self.stuck, self.endsWhenTold, self.beforeScript) = (outcome, stuck, endsWhenTold, beforeScript)
     }
@@ -172,19 +177,19 @@ actor FakeShell: NodeShell {
 
     func release() { told.continuation.yield(.done) }
 
-    func reach(_ node: NodeTarget) {}
+    func reach(_ node: NodeSSHTarget) {}
 
-    func ask(needed script: String, on node: NodeTarget, variables: [String: String]) -> StepReport {
+    func ask(needed script: String, on node: NodeSSHTarget, variables: [String: String]) -> StepReport {
         StepReport(name: "needed", outcome: outcome)
     }
 
     func perform(
         _ step: PlaybookStep,
-        on node: NodeTarget,
+        on node: NodeSSHTarget,
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        pass: StepPass
+        pass: StepGuard
     ) async throws -> StepReport {
         try await beforeScript(pass)
         performed.append("\(node.node) \(step.name)")
@@ -197,10 +202,10 @@ actor FakeShell: NodeShell {
         throw CancellationError()
     }
 
-    func scriptAtWork(like step: PlaybookStep, on target: NodeTarget, isToEnd: Bool) -> ScriptAtWork? {
+    func scriptAtWork(like step: PlaybookStep, on target: NodeSSHTarget, isToEnd: Bool) -> RunningScript? {
         guard target.node == stuck, endsWhenTold else { return nil }
         if isToEnd { told.continuation.yield(.failed) }
-        return ScriptAtWork(process: 7)
+        return RunningScript(process: 7)
     }
 }
 
@@ -209,21 +214,21 @@ actor FakeJournal: RunJournal {
     private var recorded: [RecordedEvent]
     private var lines: [String] = []
 
-    init(_ past: [Event] = []) {
-        recorded = past.map { RecordedEvent(at: Voyage.start, event: $0) }
+    init(_ past: [RunEvent] = []) {
+        recorded = past.map { RecordedEvent(at: RunSimulation.start, event: $0) }
     }
 
     func begin(_ run: RunRecord) {}
-    func intend(_ effect: Effect, run: String, at instant: Instant) { lines.append("intent \(effect)") }
-    func record(_ event: Event, run: String, at instant: Instant) {
+    func intend(_ effect: RunEffect, run: String, at instant: Instant) { lines.append("intent \(effect)") }
+    func record(_ event: RunEvent, run: String, at instant: Instant) {
         recorded.append(RecordedEvent(at: instant, event: event))
         lines.append("event \(event)")
     }
-    func observe(_ samples: [HealthSample], run: String) {}
+    func observe(_ samples: [RunHealthSample], run: String) {}
     func runs() -> [RunRecord] { [] }
     func events(of run: String) -> [RecordedEvent] { recorded }
-    func samples(of run: String) -> [HealthSample] { [] }
-    var events: [Event] { recorded.map(\.event) }
+    func samples(of run: String) -> [RunHealthSample] { [] }
+    var events: [RunEvent] { recorded.map(\.event) }
 
     /// Whether there is a line for each of these beginnings, and their first ones come in this order.
     func hasInOrder(_ beginnings: String...) -> Bool {
@@ -232,16 +237,18 @@ actor FakeJournal: RunJournal {
     }
 }
 
-struct EveryWaveHolds: WaveJudge {
-    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveVerdict {
+struct AlwaysAcceptValidator: WaveValidator {
+    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
+    {
         .holds()
     }
 }
 
-struct NoWaveHolds: WaveJudge {
+struct AlwaysRejectValidator: WaveValidator {
     var reason: String
 
-    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveVerdict {
+    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
+    {
         .refuted(reason: reason)
     }
 }

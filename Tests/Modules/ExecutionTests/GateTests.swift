@@ -9,7 +9,7 @@ import Testing
 /// What a run asks before it goes on: gates, and the members of the cluster's store.
 struct GateTests {
     /// Gates whose state the test sets, by the number of the look.
-    private final class ScriptedGates: GateWatch {
+    private final class ScriptedGates: GateChecker {
         let looks = Mutex(0)
         let isOpen: @Sendable (Int) -> Bool
 
@@ -23,8 +23,8 @@ struct GateTests {
         }
     }
 
-    private func voyage(_ names: GateNames, _ gates: ScriptedGates, stable: Duration = .zero) -> Voyage {
-        var voyage = Voyage(seed: 2, workers: 2, apps: 2)
+    private func voyage(_ names: GateNames, _ gates: ScriptedGates, stable: Duration = .zero) -> RunSimulation {
+        var voyage = RunSimulation(seed: 2, workers: 2, apps: 2)
         (voyage.outline.gates, voyage.gates) = (names, gates)
         voyage.gateSettings = [GateSettings(name: "errors", kind: .controlPlane, timeout: .seconds(60), stable: stable)]
         return voyage
@@ -71,19 +71,19 @@ struct GateTests {
     }
 
     /// A member that is down until a moment, and keeps the first node in service.
-    private struct LameMember: QuorumWatch {
-        let until = Voyage.start + .seconds(400)
-        var time: any Timepiece
+    private struct TemporarilyDownEtcdMember: QuorumChecker {
+        let until = RunSimulation.start + .seconds(400)
+        var time: any WallClock
 
         func obstacle(toLeaving nodes: [String], in cluster: Cluster) async throws -> String? {
             nodes.contains("n001") && time.now < until ? "etcd does not answer on cp-2" : nil
         }
     }
 
-    @Test(arguments: Pace.allCases)
-    func `a node with a member waits until the other members are well`(pace: Pace) throws {
-        var voyage = Voyage(seed: 3, workers: 3, apps: 2)
-        let member = LameMember(time: voyage.stage)
+    @Test(arguments: NextWaveStartPolicy.allCases)
+    func `a node with a member waits until the other members are well`(pace: NextWaveStartPolicy) throws {
+        var voyage = RunSimulation(seed: 3, workers: 3, apps: 2)
+        let member = TemporarilyDownEtcdMember(time: voyage.stage)
         (voyage.outline.pace, voyage.quorum) = (pace, member)
         try voyage.finish()
         #expect(voyage.moments { $0 == .cordoned(node: "n001") }.map { $0 >= member.until } == [true])

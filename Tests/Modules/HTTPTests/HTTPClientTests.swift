@@ -14,12 +14,17 @@ struct HTTPClientTests {
     }
 
     /// Serves one answer to every request.
-    private func serve(_ steps: [WebServer.Step], _ body: (WebServer) async throws -> Void) async throws {
-        try await WebServer.serve({ _ in steps }, body)
+    private func serve(_ steps: [TestWebServer.ResponseStep], _ body: (TestWebServer) async throws -> Void) async throws
+    {
+        try await TestWebServer.serve({ _ in steps }, body)
     }
 
-    private func trouble(_ request: HTTPRequest, _ way: HTTPWay = HTTPWay(), upTo: Int = 100) async -> HTTPTrouble? {
-        await #expect(throws: HTTPTrouble.self) { try await HTTPClient(way).exchange(request, upTo: upTo) }
+    private func trouble(
+        _ request: HTTPRequest,
+        _ way: HTTPOptions = HTTPOptions(),
+        upTo: Int = 100
+    ) async -> HTTPError? {
+        await #expect(throws: HTTPError.self) { try await HTTPClient(way).exchange(request, upTo: upTo) }
     }
 
     @Test func `an answer comes whole, a refusal too, with its headers in lower case`() async throws {
@@ -46,7 +51,7 @@ struct HTTPClientTests {
     }
 
     @Test func `lines are handed over as they come, however they were cut, until nobody wants more`() async throws {
-        let pieces = ["on", "e\n\ntwo\nth", "ree\n", "four"].map { WebServer.Step.bytes(Array($0.utf8)) }
+        let pieces = ["on", "e\n\ntwo\nth", "ree\n", "four"].map { TestWebServer.ResponseStep.bytes(Array($0.utf8)) }
         try await serve([.head(200)] + pieces) { (web) async throws in
             var lines: [String] = []
             // The answer never ends.
@@ -70,7 +75,7 @@ struct HTTPClientTests {
 
     @Test func `a long answer waits for whoever reads it, and none of it is lost`() async throws {
         let piece = (0..<(1 << 16)).map { UInt8(truncatingIfNeeded: $0) }
-        let steps = [.head(200)] + Array(repeating: WebServer.Step.bytes(piece), count: 400) + [.end]
+        let steps = [.head(200)] + Array(repeating: TestWebServer.ResponseStep.bytes(piece), count: 400) + [.end]
         try await serve(steps) { (web) async throws in
             let rest = try await HTTPClient().stream(Self.get(web.url)) { _, body in
                 let first = try await body.next() ?? []
@@ -84,7 +89,7 @@ struct HTTPClientTests {
 
     @Test func `a connection serves the next request too, unless each is to have its own`() async throws {
         try await serve(.text("ok")) { (web) async throws in
-            for _ in 0..<3 { _ = try await HTTPClient(HTTPWay(isAlwaysNew: true)).exchange(Self.get(web.url)) }
+            for _ in 0..<3 { _ = try await HTTPClient(HTTPOptions(isAlwaysNew: true)).exchange(Self.get(web.url)) }
             #expect(Set(web.asked.map(\.connection)).count == 3)
             // Other tests may crowd a kept connection out, but not each time.
             for _ in 0..<50 {
@@ -96,7 +101,7 @@ struct HTTPClientTests {
     }
 
     @Test func `what changes something is sent once, even where the connection breaks before an answer`() async throws {
-        try await WebServer.serve({ $0.method == "GET" ? .text("ok") : [.hangUp] }) { (web) async throws in
+        try await TestWebServer.serve({ $0.method == "GET" ? .text("ok") : [.hangUp] }) { (web) async throws in
             _ = try await HTTPClient().exchange(Self.get(web.url))
             let eviction = HTTPRequest(.POST, web.url, body: Array("{}".utf8), limit: Self.limit)
             if case .lost = await trouble(eviction) {} else { Issue.record("no loss") }
@@ -114,12 +119,12 @@ struct HTTPClientTests {
         try await serve([]) { (web) async throws in
             let brief = Self.get(web.url, limit: .milliseconds(50))
             if case .silence = await trouble(brief) {} else { Issue.record("no silence") }
-            #expect(await trouble(Self.get(web.url), HTTPWay(silence: .seconds(1))) == .silence(isSent: true))
+            #expect(await trouble(Self.get(web.url), HTTPOptions(silence: .seconds(1))) == .silence(isSent: true))
         }
     }
 
     @Test func `a closed port, an unknown name and what is no URL are told apart`() async throws {
-        let closed = try await WebServer.serve { $0.url }
+        let closed = try await TestWebServer.serve { $0.url }
         #expect(await trouble(Self.get(closed)) == .notConnected(code: ECONNREFUSED))
         // A label of 64 letters fits into no question, so that no name server is asked.
         #expect(await trouble(Self.get("http://\(String(repeating: "a", count: 64)).invalid/")) == .unknownHost)
@@ -136,17 +141,17 @@ struct HTTPClientTests {
     }
 
     @Test func `a redirect is followed only on request`() async throws {
-        let moved: [WebServer.Step] = .text("there", status: 302, ["Location": "/new"])
-        try await WebServer.serve({ $0.path == "/" ? moved : .text("here") }) { (web) async throws in
+        let moved: [TestWebServer.ResponseStep] = .text("there", status: 302, ["Location": "/new"])
+        try await TestWebServer.serve({ $0.path == "/" ? moved : .text("here") }) { (web) async throws in
             #expect(try await HTTPClient().exchange(Self.get(web.url + "/")).status == 302)
-            let answer = try await HTTPClient(HTTPWay(followsRedirects: true)).exchange(Self.get(web.url + "/"))
+            let answer = try await HTTPClient(HTTPOptions(followsRedirects: true)).exchange(Self.get(web.url + "/"))
             #expect(answer.status == 200 && answer.bytes == Array("here".utf8))
         }
     }
 
     @Test func `a server is dialled elsewhere under its own name`() async throws {
         try await serve(.text("ok")) { (web) async throws in
-            var way = HTTPWay()
+            var way = HTTPOptions()
             way.dialled = ("127.0.0.1", web.port)
             #expect(try await HTTPClient(way).exchange(Self.get("http://api.invalid:6443/x")).status == 200)
             #expect(web.asked.first?.headers["host"] == ["api.invalid:6443"])
@@ -155,14 +160,14 @@ struct HTTPClientTests {
 
     @Test func `a Unix socket takes only so many requests at once`() async throws {
         let path = "/tmp/evenkeel-\(UUID().uuidString.prefix(8))"
-        try await WebServer.serve(on: path, { _ in [] }) { (web) async throws in
-            let client = HTTPClient(HTTPWay(socket: path, width: 2))
+        try await TestWebServer.serve(on: path, { _ in [] }) { (web) async throws in
+            let client = HTTPClient(HTTPOptions(socket: path, width: 2))
             let paths = (1...5).map { "/\($0)" }
             let tasks = paths.map { path in Task { try await client.exchange(Self.get("http://docker\(path)")) } }
             for turn in 1...5 {
                 while web.asked.count < min(turn + 1, 5) { await Task.yield() }
                 // By the end of another exchange, the thread has looked at all of them.
-                _ = await trouble(Self.get("http://docker/"), HTTPWay(socket: path + "-none"))
+                _ = await trouble(Self.get("http://docker/"), HTTPOptions(socket: path + "-none"))
                 #expect(web.asked.count == min(turn + 1, 5))
                 // Tasks start in any order: one that is still waiting would make room for nobody.
                 let served = web.asked[turn - 1].path
@@ -173,9 +178,11 @@ struct HTTPClientTests {
 
     @Test func `who stops waiting is let go at once, and those who wait behind get their turn`() async throws {
         let path = "/tmp/evenkeel-\(UUID().uuidString.prefix(8))"
-        let script: @Sendable (WebServer.Asked) -> [WebServer.Step] = { $0.path == "/slow" ? [] : .text("ok") }
-        try await WebServer.serve(on: path, script) { (web) async throws in
-            let client = HTTPClient(HTTPWay(socket: path, width: 1))
+        let script: @Sendable (TestWebServer.ReceivedRequest) -> [TestWebServer.ResponseStep] = {
+            $0.path == "/slow" ? [] : .text("ok")
+        }
+        try await TestWebServer.serve(on: path, script) { (web) async throws in
+            let client = HTTPClient(HTTPOptions(socket: path, width: 1))
             let slow = Task { try await client.exchange(Self.get("http://docker/slow")) }
             let next = Task { try await client.exchange(Self.get("http://docker/next")).status }
             while web.asked.isEmpty { await Task.yield() }

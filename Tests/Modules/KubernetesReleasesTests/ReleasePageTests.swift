@@ -15,7 +15,7 @@ struct ReleasePageTests {
         #expect(try String(contentsOf: page, encoding: .utf8) == text)
     }
 
-    private static func page(_ facts: [ReleaseFact], _ addOns: [AddOn]) -> String {
+    private static func page(_ facts: [ReleaseChange], _ addOns: [AddOn]) -> String {
         let minors = Dictionary(grouping: facts, by: \.minor).sorted { $0.key > $1.key }
         return """
             # What each Kubernetes release takes away
@@ -46,8 +46,8 @@ struct ReleasePageTests {
             """
     }
 
-    private static func section(_ minor: Int, _ facts: [ReleaseFact]) -> String {
-        func code(_ facts: [ReleaseFact]) -> String {
+    private static func section(_ minor: Int, _ facts: [ReleaseChange]) -> String {
+        func code(_ facts: [ReleaseChange]) -> String {
             facts.isEmpty ? "" : "`\(facts.map(\.name).joined(separator: ", "))`"
         }
         let gates = facts.filter { $0.kind == .gate && $0.when == nil }

@@ -176,5 +176,5 @@ struct BadSnapshotTests {
 
 extension Cluster {
     /// Without what is said of a whole snapshot, such as that these have no status.
-    fileprivate var problems: [SourceNote] { notes.filter { if case .remark = $0 { false } else { true } } }
+    fileprivate var problems: [SnapshotWarning] { notes.filter { if case .remark = $0 { false } else { true } } }
 }

@@ -7,51 +7,52 @@ import Testing
 
 struct ConnectTests {
     @Test func `a refused connection is told at once, with host and port`() async throws {
-        let call = try await StubAPI.connect { $0.server = "http://\(try desertedAddress())" }
+        let call = try await StubAPIServer.connect { $0.server = "http://\(try desertedAddress())" }
         let line = "connection refused: nothing listens there: is this the API server's address, and is it up?"
         #expect(call.failure == "unreachable: SERVER: \(line)")
     }
 
     @Test func `what is no Kubernetes API, has no policy API or takes no token is told apart`() async throws {
-        let page = StubAnswer(headers: [("Content-Type", "text/html")], body: "<html>")
-        #expect(try await StubAPI.connect(["GET /version": [page]]).failure.hasSuffix("is it a Kubernetes API?"))
-        let bare = try await StubAPI.connect(["GET /apis/policy": [.json(#"{"versions":[]}"#)]])
+        let page = StubResponse(headers: [("Content-Type", "text/html")], body: "<html>")
+        #expect(try await StubAPIServer.connect(["GET /version": [page]]).failure.hasSuffix("is it a Kubernetes API?"))
+        let bare = try await StubAPIServer.connect(["GET /apis/policy": [.json(#"{"versions":[]}"#)]])
         #expect(bare.failure.contains("no policy API"))
-        let closed = try await StubAPI.connect(["GET /version": [.badToken]])
+        let closed = try await StubAPIServer.connect(["GET /version": [.badToken]])
         #expect(closed.failure.contains("401, it does not accept the kubeconfig's user"))
     }
 
     @Test func `material that is no PEM or has expired is named before anything is sent`() async throws {
         var config = Kubeconfig(context: "c", server: "https://\(try desertedAddress())", skipsVerification: false)
-        func line(_ time: LeapTime) async -> String {
-            await #expect(throws: ControlError.self) { try await config.withClient(time: time) { _ in } }?.description
+        func line(_ time: AutoAdvancingClock) async -> String {
+            await #expect(throws: ClusterAPIError.self) { try await config.withClient(time: time) { _ in } }?
+                .description
                 ?? ""
         }
-        let past = LeapTime(at: Instant(milliseconds: 0))
+        let past = AutoAdvancingClock(at: Instant(milliseconds: 0))
         config.authority = .init(pem: "nonsense", source: "/etc/ca.crt")
         #expect(await line(past).hasPrefix("/etc/ca.crt: holds no certificate in PEM"))
         config.authority = nil
-        config.certificate = .init(pem: Certificates.expired, source: "/etc/me.crt")
+        config.certificate = .init(pem: TestCertificates.expired, source: "/etc/me.crt")
         config.key = .init(pem: "nonsense", source: "/etc/me.key")
         #expect(await line(past).hasPrefix("/etc/me.key: holds no private key in PEM"))
-        #expect(await line(LeapTime()).hasPrefix("/etc/me.crt: the client certificate expired at "))
+        #expect(await line(AutoAdvancingClock()).hasPrefix("/etc/me.crt: the client certificate expired at "))
     }
 
     @Test func `a request goes through the proxy of the kubeconfig`() async throws {
         // A plain proxy is asked for the whole URL; the stub answers as if it were the server.
-        let call = try await StubAPI.connect { ($0.server, $0.proxy) = ("http://api.invalid:6443", $0.server) }
+        let call = try await StubAPIServer.connect { ($0.server, $0.proxy) = ("http://api.invalid:6443", $0.server) }
         #expect(call.api.requests.contains { $0.path.contains("api.invalid:6443") })
     }
 
     @Test(arguments: ["http", "socks5"])
     func `a proxy that is away is told from the server`(kind: String) async throws {
         let proxy = "\(kind)://\(try desertedAddress())"
-        let call = try await StubAPI.connect { ($0.server, $0.proxy) = ("https://api.invalid:6443", proxy) }
+        let call = try await StubAPIServer.connect { ($0.server, $0.proxy) = ("https://api.invalid:6443", proxy) }
         #expect(call.failure.contains("the proxy 127.0.0.1 cannot be reached"), "\(call.failure)")
     }
 
     @Test func `a request goes through a SOCKS5 proxy`() async throws {
-        try await StubAPI.serve { api in
+        try await StubAPIServer.serve { api in
             try await SOCKSProxy.serve(to: api.port) { port in
                 var config = api.kubeconfig
                 (config.server, config.proxy) = ("http://api.invalid:6443", "socks5://127.0.0.1:\(port)")

@@ -8,13 +8,13 @@ import Testing
 /// Ways to a token beyond the plain one.
 struct CredentialTests {
     private static let get = "GET /api/v1/nodes/n1"
-    private static let node = StubAnswer.json(object("n1"))
+    private static let node = StubResponse.json(object("n1"))
     private let folder = ScratchFolder()
 
     @Test func `a token file is read anew for each request, and at once where its token is refused`() async throws {
         let path = try folder.write("token", "one\n")
-        let change: StubAPI.Change = { ($0.token, $0.tokenFile) = (nil, path) }
-        let call = try await StubAPI.call([Self.get: [.badToken, Self.node]], change: change) { client in
+        let change: StubAPIServer.Change = { ($0.token, $0.tokenFile) = (nil, path) }
+        let call = try await StubAPIServer.call([Self.get: [.badToken, Self.node]], change: change) { client in
             try folder.write("token", "two")
             return try await client.readNode("n1")
         }
@@ -24,9 +24,9 @@ struct CredentialTests {
     }
 
     /// The tokens that the server saw when a node was read so often.
-    private func tokens(_ plugin: CredentialPlugin, _ reads: Int, first: [StubAnswer] = []) async throws -> [String] {
-        let change: StubAPI.Change = { ($0.token, $0.plugin) = (nil, plugin) }
-        let call = try await StubAPI.call([Self.get: first + [Self.node]], change: change) { client in
+    private func tokens(_ plugin: CredentialPlugin, _ reads: Int, first: [StubResponse] = []) async throws -> [String] {
+        let change: StubAPIServer.Change = { ($0.token, $0.plugin) = (nil, plugin) }
+        let call = try await StubAPIServer.call([Self.get: first + [Self.node]], change: change) { client in
             for _ in 0..<reads { _ = try await client.readNode("n1") }
         }
         #expect(call.failure == "")
@@ -61,7 +61,7 @@ struct CredentialTests {
     func `a plugin that gives no token is named with what it did`(script: String, clue: String) async throws {
         var plugin = CredentialPlugin.shell(script)
         plugin.limit = .seconds(script == "sleep 60" ? 1 : 30)
-        let line = try await StubAPI.connect { $0.plugin = plugin }.failure
+        let line = try await StubAPIServer.connect { $0.plugin = plugin }.failure
         #expect(line.hasPrefix("refused") && line.contains("/bin/sh") && line.contains(clue) && !line.contains("\n"))
     }
 
@@ -72,7 +72,7 @@ struct CredentialTests {
     func `a plugin that is not there is named with the kubeconfig's advice`(hint: String?, fix: String) async throws {
         var plugin = CredentialPlugin.shell("")
         (plugin.command, plugin.hint) = ("cloud-auth-plugin", hint)
-        let call = try await StubAPI.connect { $0.plugin = plugin }
+        let call = try await StubAPIServer.connect { $0.plugin = plugin }
         #expect(call.failure == "refused: config: cloud-auth-plugin is not installed: " + fix)
     }
 

@@ -130,17 +130,17 @@ struct DecodingTests {
     ])
     func `controllers state how many pods they keep`(kind: String, spec: String, replicas: Int?, ready: Int) throws {
         let json = "{\"metadata\":{\"namespace\":\"a\",\"name\":\"b\"},\"spec\":\(spec)}"
-        let workload = try scan(json) { try Controller(kind: kind, json: &$0) }.workload
+        let workload = try scan(json) { try WorkloadController(kind: kind, json: &$0) }.workload
         let id = WorkloadID(kind: kind, namespace: "a", name: "b")
         var expected = Workload(id: id, replicas: replicas, minReadySeconds: ready)
         expected.isOrdered = kind == "StatefulSet"
-        expected.jobFailures = kind == "Job" ? JobFailures(limit: 6, count: 0) : nil
+        expected.jobFailures = kind == "Job" ? JobFailureCount(limit: 6, count: 0) : nil
         #expect(workload == expected)
     }
 
     @Test func `a stateful set may make its pods side by side`() throws {
         let json = #"{"metadata":{"name":"b"},"spec":{"podManagementPolicy":"Parallel"}}"#
-        #expect(try !scan(json) { try Controller(kind: "StatefulSet", json: &$0) }.workload.isOrdered)
+        #expect(try !scan(json) { try WorkloadController(kind: "StatefulSet", json: &$0) }.workload.isOrdered)
     }
 }
 

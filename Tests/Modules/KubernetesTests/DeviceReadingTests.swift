@@ -16,12 +16,12 @@ struct DeviceReadingTests {
         {"metadata":{"name":"s"},"spec":{"driver":"d","nodeName":"n1","pool":{"name":"n1"},"devices":[\
         {"name":"a","basic":{}},{"name":"b","basic":{}}]}}
         """
-    private var all: Devices { Devices(offers: ["n1": ["gpu": 2]], claims: [id: ["gpu": 1]]) }
+    private var all: DeviceInventory { DeviceInventory(offers: ["n1": ["gpu": 2]], claims: [id: ["gpu": 1]]) }
 
     @Test func `devices are read in the newest version that the server has`() async throws {
         let path = "GET /apis/resource.k8s.io/v1beta1"
         let versions = #"[{"groupVersion":"resource.k8s.io/v1alpha3"},{"groupVersion":"resource.k8s.io/v1beta1"}]"#
-        let script: Script = [
+        let script: StubResponses = [
             "GET /apis/resource.k8s.io": [.json(#"{"versions":\#(versions)}"#)],
             "GET /api/v1/pods": [.list("Pod", [pod])],
             "\(path)/resourceclaims": [.list("ResourceClaim", [claim])],
@@ -29,14 +29,14 @@ struct DeviceReadingTests {
             "\(path)/deviceclasses": [.list("DeviceClass", [gpu])],
             "\(path)/resourceclaimtemplates": [.list("ResourceClaimTemplate")],
         ]
-        #expect(try await StubAPI.call(script) { try await $0.snapshot() }.value.devices == all)
+        #expect(try await StubAPIServer.call(script) { try await $0.snapshot() }.value.devices == all)
     }
 
     /// A server that has the rules in an older version than the other kinds.
-    private func read(rules: StubAnswer, isClaimed: Bool = true) async throws -> Cluster {
+    private func read(rules: StubResponse, isClaimed: Bool = true) async throws -> Cluster {
         let path = "GET /apis/resource.k8s.io"
         let versions = #"[{"groupVersion":"resource.k8s.io/v1"},{"groupVersion":"resource.k8s.io/v1beta2"}]"#
-        let script: Script = [
+        let script: StubResponses = [
             path: [.json(#"{"versions":\#(versions)}"#)],
             "\(path)/v1beta2": [.json(#"{"resources":[{"name":"devicetaintrules"}]}"#)],
             "\(path)/v1beta2/devicetaintrules": [rules],
@@ -46,7 +46,7 @@ struct DeviceReadingTests {
             "\(path)/v1/deviceclasses": [.list("DeviceClass", [gpu])],
             "\(path)/v1/resourceclaimtemplates": [.list("ResourceClaimTemplate")],
         ]
-        return try await StubAPI.call(script) { try await $0.snapshot() }.value
+        return try await StubAPIServer.call(script) { try await $0.snapshot() }.value
     }
 
     @Test(arguments: [
@@ -67,13 +67,13 @@ struct DeviceReadingTests {
     }
 
     @Test func `what a pod claims is told once its claim is known`() throws {
-        let tracer = Tracer(ObjectCollector())
-        let unknown = Devices(uncounted: [id: "its ResourceClaim a/one is not known"], areKnown: false)
+        let tracer = WatchEventMapper(ObjectCollector())
+        let unknown = DeviceInventory(uncounted: [id: "its ResourceClaim a/one is not known"], areKnown: false)
         #expect(try tracer.sees("Pod", pod).last == .devices(unknown))
         try tracer.sees("DeviceClass", gpu)
-        let claimed = Devices(claims: [id: ["gpu": 1]], areKnown: false)
+        let claimed = DeviceInventory(claims: [id: ["gpu": 1]], areKnown: false)
         #expect(try tracer.sees("ResourceClaim", claim) == [.devices(claimed)])
         #expect(try tracer.sees("ResourceSlice", slice) == [.devices(all)])
-        #expect(try tracer.sees("Pod", pod, gone: true).last == .devices(Devices()))
+        #expect(try tracer.sees("Pod", pod, gone: true).last == .devices(DeviceInventory()))
     }
 }

@@ -8,10 +8,13 @@ import Testing
 struct EvictionTests {
     private static let read = "GET /api/v1/namespaces/a/pods/web-1"
     private static let post = "POST /api/v1/namespaces/a/pods/web-1/eviction"
-    private static let admitted = StubAnswer.json("{}", status: 201)
+    private static let admitted = StubResponse.json("{}", status: 201)
 
-    private func evict(_ answers: StubAnswer..., more: Script = [:]) async throws -> Call<EvictionOutcome> {
-        try await StubAPI.call(more.merging([Self.post: answers]) { $1 }) {
+    private func evict(
+        _ answers: StubResponse...,
+        more: StubResponses = [:]
+    ) async throws -> ClientCallResult<EvictionOutcome> {
+        try await StubAPIServer.call(more.merging([Self.post: answers]) { $1 }) {
             try await $0.evict(pod: PodID(namespace: "a", name: "web-1"), uid: "u\"1")
         }
     }
@@ -21,8 +24,8 @@ struct EvictionTests {
         ("v1.36.2", "policy/v1", "policy/v1"), ("v1.36.2", "policy/v1beta1", "policy/v1beta1"),
     ])
     func `it has the server's version, the UID, no grace`(release: String, has: String, gets: String) async throws {
-        let group = StubAnswer.json(#"{"kind":"APIGroup","versions":[{"groupVersion":"\#(has)"}]}"#)
-        let server: Script = ["GET /version": [.version(release)], "GET /apis/policy": [group]]
+        let group = StubResponse.json(#"{"kind":"APIGroup","versions":[{"groupVersion":"\#(has)"}]}"#)
+        let server: StubResponses = ["GET /version": [.version(release)], "GET /apis/policy": [group]]
         let call = try await evict(Self.admitted, more: server)
         #expect(try call.value == .admitted)
         let request = try #require(call.api.requests(Self.post).first)
@@ -71,8 +74,8 @@ struct EvictionTests {
     }
 
     @Test func `a conflict means gone only if another pod has the name`() async throws {
-        let conflict = try StubAnswer.recorded("eviction-09-uid-mismatch-409")
-        let same: Script = [Self.read: [.json(object("web-1", #""uid":"u\"1""#))]]
+        let conflict = try StubResponse.recorded("eviction-09-uid-mismatch-409")
+        let same: StubResponses = [Self.read: [.json(object("web-1", #""uid":"u\"1""#))]]
         #expect(try await evict(conflict, more: [Self.read: [.json(object("web-1", #""uid":"u2""#))]]).value == .gone)
         #expect(try await evict(conflict).value == .gone)
         #expect(try await evict(conflict, Self.admitted, more: same).value == .admitted)
@@ -121,7 +124,7 @@ struct EvictionTests {
     @Test(arguments: [["b"], ["b", "c"]])
     func `an internal error is asked about again, unless the pod is under two budgets`(names: [String]) async throws {
         let budgets = names.map { object($0, spec: #""maxUnavailable":1,"selector":{"matchLabels":{"app":"x"}}"#) }
-        let more: Script = [
+        let more: StubResponses = [
             Self.read: [.json(object("web-1", #""uid":"u\"1","labels":{"app":"x"}"#))],
             "GET /apis/policy/v1/namespaces/a/poddisruptionbudgets": [.list("PodDisruptionBudget", budgets)],
         ]

@@ -9,7 +9,9 @@ struct FuzzTests {
     /// Objects of real snapshots, small enough to be damaged thousands of times.
     private static func seeds() throws -> [[UInt8]] {
         try ["nodes", "pods", "pdbs", "replicasets", "jobs", "deployments"].map { name in
-            let data = try Data(contentsOf: Project.file("Tests/Modules/KubernetesTests/Snapshots/three-nodes/\(name).json"))
+            let data = try Data(
+                contentsOf: Project.file("Tests/Modules/KubernetesTests/Snapshots/three-nodes/\(name).json")
+            )
             let list = try JSONSerialization.jsonObject(with: data) as? [String: Any]
             let items = try #require(list?["items"] as? [Any])
             let kept: [String: Any] = ["kind": "List", "items": Array(items.prefix(2))]
@@ -28,9 +30,9 @@ struct FuzzTests {
         "containers":[{"ports":[{"hostPort":1}],"resources":{"requests":{"cpu":"100E","memory":"1.5Gi"}}}]}}]}
         """
 
-    @Test(arguments: 1...UInt64(Thoroughness.cases(2, of: 8)))
+    @Test(arguments: 1...UInt64(TestThoroughness.cases(2, of: 8)))
     func `damaged snapshots`(seed: UInt64) throws {
-        var generator = Generator(seed: seed)
+        var generator = JSONFuzzer(seed: seed)
         for bytes in try Self.seeds() {
             for _ in 0..<40 { Self.read(generator.damaged(bytes)) }
         }
@@ -38,7 +40,7 @@ struct FuzzTests {
 
     @Test(arguments: 1...4 as ClosedRange<UInt64>)
     func `made-up documents`(seed: UInt64) {
-        var generator = Generator(seed: seed)
+        var generator = JSONFuzzer(seed: seed)
         for _ in 0..<400 {
             var bytes: [UInt8] = []
             generator.write(into: &bytes, depth: 0)
@@ -51,7 +53,7 @@ struct FuzzTests {
     /// Whatever JSONSerialization takes for JSON, the scanner passes over to its end.
     @Test(arguments: 11...18 as ClosedRange<UInt64>)
     func `the scanner passes over whatever is sound JSON`(seed: UInt64) throws {
-        var generator = Generator(seed: seed)
+        var generator = JSONFuzzer(seed: seed)
         var sound = 0
         for bytes in try Self.seeds() {
             for _ in 0..<20 {
@@ -73,7 +75,7 @@ struct FuzzTests {
 
     @Test(arguments: 21...24 as ClosedRange<UInt64>)
     func `texts mean what JSONSerialization makes of them`(seed: UInt64) throws {
-        var generator = Generator(seed: seed)
+        var generator = JSONFuzzer(seed: seed)
         for _ in 0..<400 {
             let bytes = generator.text()
             let theirs = try? JSONSerialization.jsonObject(with: Data(bytes), options: .fragmentsAllowed) as? String
@@ -95,7 +97,7 @@ struct FuzzTests {
             _ = collector.cluster()
         } catch is SnapshotError {
         } catch is JSONError {
-        } catch is NoObject {
+        } catch is NotKubernetesObjectError {
         } catch {
             Issue.record(error)
         }

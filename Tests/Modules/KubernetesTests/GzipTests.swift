@@ -19,9 +19,9 @@ struct GzipTests {
 
     @Test func `what is cut short, changed or no gzip at all is refused`() throws {
         let packed = try Gzip.pack(Array(repeating: 65, count: 5000))
-        #expect(throws: Gzip.Failure.self) { try Gzip.unpack(Array(packed.dropLast())) }
-        #expect(throws: Gzip.Failure.self) { try Gzip.unpack([]) }
-        #expect(throws: Gzip.Failure.self) { try Gzip.unpack(Array(repeating: 0, count: 40)) }
+        #expect(throws: Gzip.ZlibError.self) { try Gzip.unpack(Array(packed.dropLast())) }
+        #expect(throws: Gzip.ZlibError.self) { try Gzip.unpack([]) }
+        #expect(throws: Gzip.ZlibError.self) { try Gzip.unpack(Array(repeating: 0, count: 40)) }
         for place in packed.indices where place > 9 {
             var changed = packed
             changed[place] ^= 4

@@ -5,9 +5,9 @@ import Testing
 @testable import Kubernetes
 
 struct HealthTests {
-    private static func text(_ body: String, status: Int = 200) -> StubAnswer {
+    private static func text(_ body: String, status: Int = 200) -> StubResponse {
         let headers = [("Content-Type", "text/plain"), ("Date", "Wed, 25 Nov 2026 10:00:00 GMT")]
-        return StubAnswer(status: status, headers: headers, body: body)
+        return StubResponse(status: status, headers: headers, body: body)
     }
 
     private static let metrics = """
@@ -30,13 +30,13 @@ struct HealthTests {
         #"{"metadata":{"name":"going","namespace":"a","deletionTimestamp":"2026-11-25T10:00:00Z"},"status":{"phase":"Pending"}}"#,
     ]
 
-    private func report(metrics: StubAnswer) async throws -> HealthReport {
-        let script: Script = [
+    private func report(metrics: StubResponse) async throws -> HealthReport {
+        let script: StubResponses = [
             "GET /readyz": [Self.text("[+]ping ok\n[+]etcd ok\nreadyz check passed\n")], "GET /metrics": [metrics],
             "GET /livez": [Self.text("[+]ping ok\n[-]etcd failed: reason withheld\nlivez check failed\n", status: 500)],
             "GET /api/v1/nodes": [.list("Node", Self.nodes)], "GET /api/v1/pods": [.list("Pod", Self.pods)],
         ]
-        return try await StubAPI.call(script) { try await $0.healthReport() }.value
+        return try await StubAPIServer.call(script) { try await $0.healthReport() }.value
     }
 
     @Test func `a report has the checks, the APIs, the nodes and the pods that are in trouble`() async throws {
@@ -66,11 +66,11 @@ struct HealthTests {
     @Test(arguments: [403, 404, 503])
     func `a ConfigMap that cannot be read is named, and one that does not exist is not`(status: Int) async throws {
         let path = "GET /api/v1/namespaces/kube-system/configmaps"
-        let script: Script = [
+        let script: StubResponses = [
             "\(path)/kubeadm-config": [.json(#"{"metadata":{"name":"kubeadm-config","namespace":"kube-system"}}"#)],
             "\(path)/kubelet-config": [.json(#"{"kind":"Status"}"#, status: status)],
         ]
-        let evidence = try await StubAPI.call(script) { try await $0.configuration() }.value
+        let evidence = try await StubAPIServer.call(script) { try await $0.configuration() }.value
         #expect(evidence.unreadParts[.configuration]?.contains(": \(status)") == (status == 404 ? nil : true))
         #expect(evidence.isOfKubeadm)
     }
@@ -82,13 +82,13 @@ struct HealthTests {
             "kubeadm-config":
                 "apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\napiServer:\n  extraArgs:\n  - name: cloud-provider\n    value: aws",
         ]
-        var script: Script = [:]
+        var script: StubResponses = [:]
         for (name, text) in maps {
             let metadata = #"{"name":"\#(name)","namespace":"kube-system"}"#
             let map = #"{"kind":"ConfigMap","metadata":\#(metadata),"data":{"x":\#(quoted(text))}}"#
             script["GET /api/v1/namespaces/kube-system/configmaps/\(name)"] = [.json(map)]
         }
-        let evidence = try await StubAPI.call(script) { try await $0.configuration() }.value
+        let evidence = try await StubAPIServer.call(script) { try await $0.configuration() }.value
         let arguments = [
             "kube-apiserver --cloud-provider=aws in ConfigMap kube-system/kubeadm-config",
             "kubelet --feature-gates=SidecarContainers=true in ConfigMap kube-system/kubelet-config",
@@ -109,7 +109,7 @@ struct HealthTests {
     @Test func `the database's size is read by each version's name`() {
         let old = #"etcd_db_total_size_in_bytes{endpoint="http://127.0.0.1:2379"} 4.0755e+06"#
         let new = #"apiserver_storage_size_bytes{storage_cluster_id="etcd-0"} 1048576"#
-        #expect(DatabaseSize.bytes(metric: old) == 4_075_500 && DatabaseSize.bytes(metric: new) == 1_048_576)
-        #expect(DatabaseSize.bytes(metric: #"apiserver_storage_objects{resource="pods"} 12"#) == nil)
+        #expect(EtcdSizeMetric.bytes(metric: old) == 4_075_500 && EtcdSizeMetric.bytes(metric: new) == 1_048_576)
+        #expect(EtcdSizeMetric.bytes(metric: #"apiserver_storage_objects{resource="pods"} 12"#) == nil)
     }
 }

@@ -86,7 +86,7 @@ struct KubeconfigTests {
     }
 
     @Test func `a server that wants to know who asks is told from one that knows nobody`() async throws {
-        let call = try await StubAPI.connect(["GET /version": [.badToken]]) {
+        let call = try await StubAPIServer.connect(["GET /version": [.badToken]]) {
             $0 = try load(Self.config(cluster: "server: '\($0.server)'"))
         }
         #expect(call.failure.contains("credentials are not sent without TLS"))

@@ -8,14 +8,14 @@ struct LeaseTests {
     private static let get = "GET \(collection)/evenkeel"
     private static let put = "PUT \(collection)/evenkeel"
     private static let post = "POST \(collection)"
-    private static let done = StubAnswer.json("{\"kind\":\"Lease\"}")
+    private static let done = StubResponse.json("{\"kind\":\"Lease\"}")
 
     private static func lease(
         _ holder: String,
         renewed: Instant,
         seconds: Int = 60,
         acquired: String = "2026-11-25T00:00:00.000000Z"
-    ) -> StubAnswer {
+    ) -> StubResponse {
         let moment = "\(renewed)".replacing("Z", with: "000Z")
         return .json(
             "{\"kind\":\"Lease\",\"metadata\":{\"name\":\"evenkeel\",\"resourceVersion\":\"5\"},\"spec\":{"
@@ -25,8 +25,8 @@ struct LeaseTests {
     }
 
     @Test func `the first to come makes the lease`() async throws {
-        let time = LeapTime()
-        try await StubAPI.withClient([Self.post: [Self.done]], time: time) { client, api in
+        let time = AutoAdvancingClock()
+        try await StubAPIServer.withClient([Self.post: [Self.done]], time: time) { client, api in
             let seen = try await client.acquireLease(holder: "run-1", duration: .seconds(60))
             #expect(seen == .held)
             let moment = "\(time.now)".replacing("Z", with: "000Z")
@@ -45,10 +45,10 @@ struct LeaseTests {
         ("", 0, true),
     ])
     func `a lease is had by its holder until it runs out`(holder: String, age: Int, free: Bool) async throws {
-        let time = LeapTime()
+        let time = AutoAdvancingClock()
         let renewed = time.now + .seconds(-age)
         let script = [Self.get: [Self.lease(holder, renewed: renewed)], Self.put: [Self.done]]
-        try await StubAPI.withClient(script, time: time) { client, api in
+        try await StubAPIServer.withClient(script, time: time) { client, api in
             let outcome = try await client.acquireLease(holder: "run-1", duration: .seconds(60))
             #expect(outcome == (free ? .held : .heldBy("run-2", renewed: renewed)))
             #expect(api.requests(Self.put).count == (free ? 1 : 0))
@@ -62,9 +62,9 @@ struct LeaseTests {
     )
         async throws
     {
-        let time = LeapTime()
+        let time = AutoAdvancingClock()
         let script = [Self.get: [Self.lease("run-2", renewed: time.now + .seconds(-age))], Self.put: [Self.done]]
-        try await StubAPI.withClient(script, time: time) { client, _ in
+        try await StubAPIServer.withClient(script, time: time) { client, _ in
             let outcome = try await client.acquireLease(holder: "run-1", duration: .seconds(60))
             #expect(outcome == .held)
             #expect(time.waits.reduce(.zero, +) == .seconds(isWatched ? 60 : 0))
@@ -72,9 +72,9 @@ struct LeaseTests {
     }
 
     @Test func `a lease that is renewed is not taken, though its holder's clock is far behind`() async throws {
-        let time = LeapTime()
+        let time = AutoAdvancingClock()
         let renewals = [-90, -80].map { Self.lease("run-2", renewed: time.now + .seconds($0)) }
-        try await StubAPI.withClient([Self.get: renewals, Self.put: [Self.done]], time: time) { client, api in
+        try await StubAPIServer.withClient([Self.get: renewals, Self.put: [Self.done]], time: time) { client, api in
             let outcome = try await client.acquireLease(holder: "run-1", duration: .seconds(60))
             #expect(outcome == .heldBy("run-2", renewed: time.now + .seconds(-82)))
             #expect(api.requests(Self.put).isEmpty)
@@ -82,9 +82,9 @@ struct LeaseTests {
     }
 
     @Test func `a new holder has it since later than the last one, though the clock went back`() async throws {
-        let time = LeapTime()
+        let time = AutoAdvancingClock()
         let last = Self.lease("", renewed: time.now, acquired: "2027-01-01T00:00:00.000000Z")
-        try await StubAPI.withClient([Self.get: [last], Self.put: [Self.done]], time: time) { client, api in
+        try await StubAPIServer.withClient([Self.get: [last], Self.put: [Self.done]], time: time) { client, api in
             _ = try await client.acquireLease(holder: "run-1", duration: .seconds(60))
             let body = try #require(api.requests(Self.put).first?.body)
             #expect(body.contains(#""acquireTime":"2027-01-01T00:00:00.001000Z""#), "\(body)")
@@ -92,10 +92,10 @@ struct LeaseTests {
     }
 
     @Test func `a renewal keeps the time of taking, a takeover counts`() async throws {
-        let time = LeapTime()
+        let time = AutoAdvancingClock()
         let old = time.now + .seconds(-500)
         let reads = [Self.lease("run-1", renewed: old), Self.lease("run-2", renewed: old)]
-        try await StubAPI.withClient([Self.get: reads, Self.put: [Self.done]], time: time) { client, api in
+        try await StubAPIServer.withClient([Self.get: reads, Self.put: [Self.done]], time: time) { client, api in
             _ = try await client.acquireLease(holder: "run-1", duration: .seconds(60))
             _ = try await client.acquireLease(holder: "run-3", duration: .seconds(60))
             let bodies = api.requests(Self.put).map(\.body)
@@ -106,22 +106,22 @@ struct LeaseTests {
     }
 
     @Test func `the loser of a race learns who won`() async throws {
-        let time = LeapTime()
-        let missing = StubAnswer.json("{\"kind\":\"Status\",\"reason\":\"NotFound\",\"code\":404}", status: 404)
+        let time = AutoAdvancingClock()
+        let missing = StubResponse.json("{\"kind\":\"Status\",\"reason\":\"NotFound\",\"code\":404}", status: 404)
         let script = [
             Self.get: [missing, Self.lease("run-2", renewed: time.now)],
-            Self.post: [try StubAnswer.recorded("lease-exists-409")],
+            Self.post: [try StubResponse.recorded("lease-exists-409")],
         ]
-        try await StubAPI.withClient(script, time: time) { client, _ in
+        try await StubAPIServer.withClient(script, time: time) { client, _ in
             let outcome = try await client.acquireLease(holder: "run-1", duration: .seconds(60))
             #expect(outcome == .heldBy("run-2", renewed: time.now))
         }
     }
 
     @Test func `only the holder gives the lease back, by leaving it to nobody`() async throws {
-        let time = LeapTime()
+        let time = AutoAdvancingClock()
         let script = [Self.get: [Self.lease("run-1", renewed: time.now)], Self.put: [Self.done]]
-        try await StubAPI.withClient(script, time: time) { client, api in
+        try await StubAPIServer.withClient(script, time: time) { client, api in
             try await client.releaseLease(holder: "run-2")
             #expect(api.requests(Self.put).isEmpty)
             try await client.releaseLease(holder: "run-1")
@@ -132,11 +132,11 @@ struct LeaseTests {
 
     /// Kim's laptop is two minutes ahead of the cluster, and so is everything it would judge by its own clock.
     @Test func `a lease is judged by the server's clock, not by one that is wrong`() async throws {
-        let time = LeapTime()
+        let time = AutoAdvancingClock()
         let now = time.now + .seconds(-120)
         var answer = Self.lease("run-2", renewed: now + .seconds(-10))
         answer.headers.append(("Date", Self.httpDate(now)))
-        try await StubAPI.withClient([Self.get: [answer], Self.put: [Self.done]], time: time) { client, api in
+        try await StubAPIServer.withClient([Self.get: [answer], Self.put: [Self.done]], time: time) { client, api in
             let outcome = try await client.acquireLease(holder: "cordon-by-kim", duration: .seconds(60))
             #expect(outcome == .heldBy("run-2", renewed: now + .seconds(-10)))
             #expect(api.requests(Self.put).isEmpty)

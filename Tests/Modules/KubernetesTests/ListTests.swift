@@ -9,14 +9,14 @@ import Testing
 struct ListTests {
     private static let pods = "GET /api/v1/pods"
 
-    private func read(_ script: Script) async throws -> Call<Cluster> {
-        try await StubAPI.call(script) { try await $0.snapshot() }
+    private func read(_ script: StubResponses) async throws -> ClientCallResult<Cluster> {
+        try await StubAPIServer.call(script) { try await $0.snapshot() }
     }
 
-    private func read(pods answers: StubAnswer...) async throws -> Call<Cluster> {
+    private func read(pods answers: StubResponse...) async throws -> ClientCallResult<Cluster> {
         try await read([Self.pods: answers])
     }
-    private func page(_ name: String, next: String = "") -> StubAnswer { .list("Pod", [object(name)], next: next) }
+    private func page(_ name: String, next: String = "") -> StubResponse { .list("Pod", [object(name)], next: next) }
 
     @Test func `pages are read to the last`() async throws {
         let call = try await read(pods: page("p1", next: "to/ken+1="), page("p2", next: "t2"), page("p3"))
@@ -27,7 +27,7 @@ struct ListTests {
     }
 
     @Test func `a list that expired half way is begun anew, one that always does is given up`() async throws {
-        let expired = try StubAnswer.recorded("list-expired-continue-410")
+        let expired = try StubResponse.recorded("list-expired-continue-410")
         let once = try await read(pods: page("old", next: "t"), expired, page("new"))
         #expect(try once.value.pods.map(\.id.name) == ["new"])
         #expect(once.api.requests(Self.pods).map(\.query) == ["limit=500", "limit=500&continue=t", "limit=500"])
@@ -62,14 +62,16 @@ struct ListTests {
             "GET /apis/coordination.k8s.io/v1/namespaces/kube-system/leases": [.forbidden],
         ]).value
         #expect(cluster.missingKinds == [.volumes, .namespaces])
-        let refused: Set<SourceNote> = [.notPermitted(kind: "namespaces"), .notPermitted(kind: "leases")]
+        let refused: Set<SnapshotWarning> = [.notPermitted(kind: "namespaces"), .notPermitted(kind: "leases")]
         #expect(Set(cluster.notes) == refused.union([.notServed(kind: "persistentvolumeclaims")]))
     }
 
     @Test(arguments: [false, true])
     func `a refused list is noted, unless the server does not have its API`(hasAutoscaler: Bool) async throws {
         let api = "GET /apis/autoscaling.k8s.io/v1"
-        var script: Script = ["GET /api/v1/services": [.forbidden], "\(api)/verticalpodautoscalers": [.forbidden]]
+        var script: StubResponses = [
+            "GET /api/v1/services": [.forbidden], "\(api)/verticalpodautoscalers": [.forbidden],
+        ]
         if hasAutoscaler { script[api] = [.json(#"{"resources":[{"name":"verticalpodautoscalers","verbs":[]}]}"#)] }
         let kinds = ["services"] + (hasAutoscaler ? ["verticalpodautoscalers"] : [])
         #expect(Set(try await read(script).value.notes) == Set(kinds.map { .notPermitted(kind: $0) }))
@@ -109,7 +111,7 @@ struct ListTests {
 
     @Test(arguments: [(packed, "packed", [["gzip"]]), ("H4sIAAAA/////w==", "plain", [["gzip"], []])])
     func `lists come compressed, or again as they are`(base64: String, name: String, asked: [[String]]) async throws {
-        var answer = StubAnswer(body: "", bytes: Array(try #require(Data(base64Encoded: base64))))
+        var answer = StubResponse(body: "", bytes: Array(try #require(Data(base64Encoded: base64))))
         answer.headers.append(("Content-Encoding", "gzip"))
         let call = try await read(pods: answer, page("plain"))
         #expect(try call.value.pods.map(\.id.name) == [name])

@@ -8,16 +8,16 @@ import Testing
 struct NodeTests {
     private static let get = "GET /api/v1/nodes/n1"
     private static let patch = "PATCH /api/v1/nodes/n1"
-    private static let done = StubAnswer.json(#"{"kind":"Node"}"#)
+    private static let done = StubResponse.json(#"{"kind":"Node"}"#)
 
-    private static func node(cordoned: Bool = false, by run: String? = nil, version: Int = 7) -> StubAnswer {
+    private static func node(cordoned: Bool = false, by run: String? = nil, version: Int = 7) -> StubResponse {
         let annotations = run.map { #""annotations":{"evenkeel.io/cordoned-by":"\#($0)"},"# } ?? ""
         let spec = cordoned ? #""unschedulable":true"# : ""
         return .json(object("n1", kind: "Node", annotations + #""resourceVersion":"\#(version)""#, spec: spec))
     }
 
     /// What is read, how writes are answered, what comes of it, and the versions on which the writes were made to depend.
-    private static let cordons: [(String, [StubAnswer], [StubAnswer], CordonOutcome?, [Int])] = [
+    private static let cordons: [(String, [StubResponse], [StubResponse], CordonOutcome?, [Int])] = [
         ("open", [node()], [done], .cordoned, [7]),
         ("gone", [], [], .gone, []),
         ("ours", [node(cordoned: true, by: "run-1")], [], .alreadyOurs, []),
@@ -32,13 +32,13 @@ struct NodeTests {
     @Test(arguments: cordons)
     func `a cordon is one conditional write that names its owner`(
         name: String,
-        reads: [StubAnswer],
-        answers: [StubAnswer],
+        reads: [StubResponse],
+        answers: [StubResponse],
         outcome: CordonOutcome?,
         versions: [Int]
     ) async throws {
         let script = [Self.get: reads, Self.patch: answers]
-        let call = try await StubAPI.call(script) { try await $0.cordon(node: "n1", owner: "run-1") }
+        let call = try await StubAPIServer.call(script) { try await $0.cordon(node: "n1", owner: "run-1") }
         #expect((try? call.value) == outcome)
         let writes = call.api.requests(Self.patch)
         let change = #""annotations":{"evenkeel.io/cordoned-by":"run-1"}},"spec":{"unschedulable":true}}"#
@@ -47,7 +47,7 @@ struct NodeTests {
     }
 
     private static let unsigned = #"{"metadata":{"resourceVersion":"7","annotations":{"evenkeel.io/cordoned-by":null}}"#
-    private static let uncordons: [(String, [StubAnswer], UncordonOutcome, [String])] = [
+    private static let uncordons: [(String, [StubResponse], UncordonOutcome, [String])] = [
         ("ours", [node(cordoned: true, by: "run-1")], .uncordoned, [unsigned + #","spec":{"unschedulable":null}}"#]),
         ("another run's", [node(cordoned: true, by: "run-0")], .foreign(owner: "run-0"), []),
         ("a name that was left behind", [node(by: "run-1")], .nothingToDo, [unsigned + "}"]),
@@ -57,24 +57,24 @@ struct NodeTests {
     @Test(arguments: uncordons)
     func `only the owner uncordons, and takes its name away`(
         name: String,
-        reads: [StubAnswer],
+        reads: [StubResponse],
         outcome: UncordonOutcome,
         writes: [String]
     ) async throws {
         let script = [Self.get: reads, Self.patch: [Self.done]]
-        let call = try await StubAPI.call(script) { try await $0.uncordon(node: "n1", owner: "run-1") }
+        let call = try await StubAPIServer.call(script) { try await $0.uncordon(node: "n1", owner: "run-1") }
         #expect(try call.value == outcome)
         #expect(call.api.requests(Self.patch).map(\.body) == writes)
     }
 
     @Test func `a label by which volumes are found does not go to another machine`() async throws {
         let driver = object("n1", spec: #""drivers":[{"name":"disk","topologyKeys":["example.com/rack"]}]"#)
-        let script: Script = [
+        let script: StubResponses = [
             Self.get: [.json(object("n1", #""labels":{"pool":"gpu","example.com/rack":"r-1"}"#))],
             "GET /api/v1/nodes/n2": [.json(object("n2", #""labels":{}"#))],
             "GET /apis/storage.k8s.io/v1/csinodes": [.list("CSINode", [driver])],
         ]
-        let call = try await StubAPI.call(script) { try await $0.inheritance(from: "n1", for: "n2") }
+        let call = try await StubAPIServer.call(script) { try await $0.inheritance(from: "n1", for: "n2") }
         #expect(try call.value.labels == ["pool": "gpu"])
     }
 }

@@ -18,11 +18,17 @@ struct ObserveTests {
     private static func event(_ type: String, _ object: String) -> String {
         #"{"type":"\#(type)","object":\#(object)}"#
     }
-    private static func added(_ pods: String...) -> StubAnswer { .stream(pods.map { event("ADDED", $0) }, ends: false) }
+    private static func added(_ pods: String...) -> StubResponse {
+        .stream(pods.map { event("ADDED", $0) }, ends: false)
+    }
 
     /// The observations in words, until there are `count`.
-    private func observe(_ count: Int, _ script: Script, pause: Duration = .zero) async throws -> Call<[String]> {
-        try await StubAPI.call(script) { client in
+    private func observe(
+        _ count: Int,
+        _ script: StubResponses,
+        pause: Duration = .zero
+    ) async throws -> ClientCallResult<[String]> {
+        try await StubAPIServer.call(script) { client in
             var seen: [String] = []
             for try await observation in client.observe() {
                 seen.append(Self.words(observation))
@@ -33,7 +39,7 @@ struct ObserveTests {
         }
     }
 
-    private static func words(_ observation: ClusterObservation) -> String {
+    private static func words(_ observation: ClusterWatchEvent) -> String {
         switch observation {
         case .snapshot(let cluster): "snapshot " + cluster.pods.map(\.id.name).joined(separator: " ")
         case .change(.pod(let pod)): "pod \(pod.id.name) of \(pod.workload.map { "\($0)" } ?? "nobody")"
@@ -46,7 +52,7 @@ struct ObserveTests {
     }
 
     /// From which versions on pods were watched.
-    private func versions(_ call: Call<[String]>) -> [Substring?] {
+    private func versions(_ call: ClientCallResult<[String]>) -> [Substring?] {
         call.api.requests(Self.watch).map { $0.query.split(separator: "&resourceVersion=").last }
     }
 
@@ -54,7 +60,7 @@ struct ObserveTests {
         let events = [
             ("ADDED", Self.pod("p2", 101)), ("BOOKMARK", Self.pod("", 105)), ("DELETED", Self.pod("p1", 106)),
         ]
-        let script: Script = [
+        let script: StubResponses = [
             Self.list: [.list("Pod", [Self.pod("p1", 90)])], Self.watch: [.stream(events.map(Self.event), ends: false)],
             "GET /api/v1/persistentvolumes": [.forbidden],
         ]
@@ -73,8 +79,8 @@ struct ObserveTests {
     }
 
     @Test func `where history is gone, its kind alone is listed anew, and what went unseen is told`() async throws {
-        let before = StubAnswer.list("Pod", [Self.pod("p1", 90), Self.pod("p9", 91)])
-        let script: Script = [
+        let before = StubResponse.list("Pod", [Self.pod("p1", 90), Self.pod("p9", 91)])
+        let script: StubResponses = [
             Self.list: [before, .list("Pod", [Self.pod("p9", 800)], version: "900")],
             Self.watch: [try .recorded("watch-expired"), Self.added(Self.pod("p10", 901))],
         ]
@@ -85,7 +91,7 @@ struct ObserveTests {
     }
 
     @Test func `a picture that is half an hour old is listed anew, whatever the watches say`() async throws {
-        let script: Script = [
+        let script: StubResponses = [
             Self.list: [.list("Pod"), .list("Pod", [Self.pod("new", 150)])], Self.watch: [.stream([])],
         ]
         #expect(try await observe(2, script, pause: .seconds(1800)).value == ["snapshot ", "snapshot new"])
@@ -93,14 +99,14 @@ struct ObserveTests {
 
     @Test func `a quota that somebody raises is seen long before everything is listed anew`() async throws {
         let lists = [4, 4, 9].map {
-            StubAnswer.list("ResourceQuota", [object("team", spec: #""hard":{"pods":"\#($0)"}"#)])
+            StubResponse.list("ResourceQuota", [object("team", spec: #""hard":{"pods":"\#($0)"}"#)])
         }
         let call = try await observe(2, ["GET /api/v1/resourcequotas": lists, Self.watch: [.stream([])]])
         let raised = ClusterChange.quotas([PodQuota(namespace: "a", name: "team", limits: ["pods": 9])])
         #expect(try call.value == ["snapshot ", "\(raised)"])
     }
 
-    private static let troubles: [(String, [StubAnswer], [String])] = [
+    private static let troubles: [(String, [StubResponse], [String])] = [
         ("refused with 410", [.json(#"{"kind":"Status","code":410,"reason":"Gone"}"#, status: 410)], ["relisted "]),
         ("a broken line", [.stream([#"{"type":"ADDED","obj"#])], ["relisted "]),
         ("one failure is none", [.overloaded, added(pod("p1", 101))], ["pod p1 of nobody"]),
@@ -108,12 +114,12 @@ struct ObserveTests {
     ]
 
     @Test(arguments: troubles)
-    func `a watch in trouble is taken up again`(name: String, answers: [StubAnswer], told: [String]) async throws {
+    func `a watch in trouble is taken up again`(name: String, answers: [StubResponse], told: [String]) async throws {
         #expect(try await observe(told.count + 1, [Self.watch: answers + [.openWatch]]).value == ["snapshot "] + told)
     }
 
     @Test func `a server that is away when history is gone is an interruption, told once`() async throws {
-        let lists: [StubAnswer] = [.list("Pod")] + Array(repeating: .away, count: 24) + [.list("Pod")]
+        let lists: [StubResponse] = [.list("Pod")] + Array(repeating: .away, count: 24) + [.list("Pod")]
         let call = try await observe(3, [Self.list: lists, Self.watch: [.recorded("watch-expired"), .openWatch]])
         #expect(try call.value == ["snapshot ", "interrupted", "snapshot "])
     }
@@ -127,7 +133,7 @@ struct ObserveTests {
     @Test func `a pod is traced by the ReplicaSets that were listed, or by its hash`() async throws {
         let hashed = Self.pod("p2", 102, #""labels":{"pod-template-hash":"9"},"# + owner("ReplicaSet", "api-9"))
         let (listed, alone) = (owner("ReplicaSet", "odd"), owner("ReplicaSet", "alone"))
-        let script: Script = [
+        let script: StubResponses = [
             Self.replicaSets: [.list("ReplicaSet", [object("odd", owner("Deployment", "web"))])],
             Self.watch: [Self.added(Self.pod("p1", 101, listed), hashed, Self.pod("p3", 103, alone))],
         ]

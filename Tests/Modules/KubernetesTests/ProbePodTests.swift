@@ -7,17 +7,19 @@ import Testing
 struct ProbePodTests {
     private static let pods = "/api/v1/namespaces/evenkeel-probe/pods"
     private static let pod = PodID(namespace: "evenkeel-probe", name: "evenkeel-probe-n1")
-    private static let created = StubAnswer.json("{}", status: 201)
+    private static let created = StubResponse.json("{}", status: 201)
 
-    private func create(_ script: Script) async throws -> (ProbePodCreation, [StubAPI.Asked]) {
-        try await StubAPI.withClient(script) { client, api in
+    private func create(
+        _ script: StubResponses
+    ) async throws -> (ProbePodCreationResult, [StubAPIServer.ReceivedRequest]) {
+        try await StubAPIServer.withClient(script) { client, api in
             (try await client.createProbePod(on: "n1"), api.requests.filter { $0.method != "GET" })
         }
     }
 
     @Test func `the pod is bound to the node, and uses the pause image that the node has`() async throws {
         let images = #"[{"names":["site/pauser:1"]},{"names":["site/k8s/pause:3.9"]}]"#
-        let node = StubAnswer.json(#"{"status":{"images":\#(images)}}"#)
+        let node = StubResponse.json(#"{"status":{"images":\#(images)}}"#)
         let (outcome, writes) = try await create(["GET /api/v1/nodes/n1": [node], "POST \(Self.pods)": [Self.created]])
         #expect(outcome == .created(Self.pod))
         let body = try #require(writes.first?.body)
@@ -43,7 +45,7 @@ struct ProbePodTests {
     ])
     func `a refusal of the pod is no failure of the run`(code: Int, message: String, clue: String) async throws {
         let (outcome, _) = try await create(["POST \(Self.pods)": [.failure(code, message)]])
-        guard case .refused(let reason) = outcome else { throw ControlError.unexpected("\(outcome)") }
+        guard case .refused(let reason) = outcome else { throw ClusterAPIError.unexpected("\(outcome)") }
         #expect(reason.contains(clue))
     }
 
@@ -71,11 +73,11 @@ struct ProbePodTests {
 
     @Test func `the kubelet's event explains a pod without network`() async throws {
         let event = #"{"reason":"FailedCreatePodSandBox","message":"failed to find plugin bridge"}"#
-        let script: Script = [
+        let script: StubResponses = [
             "GET \(Self.pods)/\(Self.pod.name)": [.json(#"{"metadata":{"uid":"u1"},"status":{"phase":"Pending"}}"#)],
             "GET /api/v1/namespaces/evenkeel-probe/events": [.list("Event", [event])],
         ]
-        let status = try await StubAPI.withClient(script) { client, _ in
+        let status = try await StubAPIServer.withClient(script) { client, _ in
             try await client.status(ofProbePod: Self.pod, explain: true)
         }
         #expect(status == .waiting(reason: "failed to find plugin bridge"))
@@ -85,7 +87,7 @@ struct ProbePodTests {
         let probe = ProbePod.manifest(on: "n1", image: "pause")
         let other = probe.replacing("evenkeel-probe-n1", with: "other")
         #expect(try ObjectCollector(reading: [("Pod", probe), ("Pod", other)]).pods.map(\.id.name) == ["other"])
-        #expect(try Tracer(ObjectCollector()).sees("Pod", probe).isEmpty)
+        #expect(try WatchEventMapper(ObjectCollector()).sees("Pod", probe).isEmpty)
     }
 
     @Test func `a Pending pod with an address is known to have its network`() throws {

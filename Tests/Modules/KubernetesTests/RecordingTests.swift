@@ -23,40 +23,43 @@ struct RecordingTests {
     }()
 
     @Test func `there is an outcome for each recording, and none beside`() {
-        #expect(Exchange.all.count > 220)
-        #expect(Set(Self.outcomes.keys) == Set(Exchange.all.map(\.name)))
+        #expect(RecordedAPIExchange.all.count > 220)
+        #expect(Set(Self.outcomes.keys) == Set(RecordedAPIExchange.all.map(\.name)))
     }
 
-    @Test(arguments: Exchange.all)
-    func `an answer has its typed outcome`(exchange: Exchange) async throws {
+    @Test(arguments: RecordedAPIExchange.all)
+    func `an answer has its typed outcome`(exchange: RecordedAPIExchange) async throws {
         #expect(try await Self.outcome(of: exchange) == Self.outcomes[exchange.name])
     }
 
     @Test(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] != nil))
     func `the outcomes are written down`() async throws {
         var text = ""
-        for exchange in Exchange.all { text += "\(exchange.name): \(try await Self.outcome(of: exchange))\n" }
+        for exchange in RecordedAPIExchange.all {
+            text += "\(exchange.name): \(try await Self.outcome(of: exchange))\n"
+        }
         try text.write(to: Self.file, atomically: true, encoding: .utf8)
         Issue.record("recorded: read the difference")
     }
 
     // MARK: Where an answer goes
 
-    private static func outcome(of exchange: Exchange) async throws -> String {
-        do { return try await replay(exchange) } catch let error as ControlError { return words(error) }
+    private static func outcome(of exchange: RecordedAPIExchange) async throws -> String {
+        do { return try await replay(exchange) } catch let error as ClusterAPIError { return words(error) }
     }
 
-    private static func replay(_ exchange: Exchange) async throws -> String {
+    private static func replay(_ exchange: RecordedAPIExchange) async throws -> String {
         let (method, path) = (exchange.method, exchange.place)
-        func ask(_ more: Script = [:], _ body: (KubernetesClient) async throws -> String) async throws -> String {
-            try await StubAPI.call(more.merging(["\(method) \(path)": [exchange.answer]]) { $1 }, body).value
+        func ask(_ more: StubResponses = [:], _ body: (KubernetesClient) async throws -> String) async throws -> String
+        {
+            try await StubAPIServer.call(more.merging(["\(method) \(path)": [exchange.answer]]) { $1 }, body).value
         }
         switch (method, exchange.pod) {
         case ("POST", let pod?) where path.hasSuffix("/eviction"):
             return try await ask { words(try await $0.evict(pod: pod, uid: "u")) }
         case ("DELETE", let pod?): return try await ask { words(try await $0.delete(pod: pod, uid: "u")) }
         case ("PATCH", _) where path.hasPrefix("/api/v1/nodes/"):
-            let node = StubAnswer.json(object(exchange.last, #""resourceVersion":"7""#, spec: ""))
+            let node = StubResponse.json(object(exchange.last, #""resourceVersion":"7""#, spec: ""))
             let script = [
                 "GET /api/v1/nodes/\(exchange.last)": [node], "PATCH /api/v1/nodes/\(exchange.last)": [exchange.answer],
             ]
@@ -68,7 +71,7 @@ struct RecordingTests {
             return try await ask { try await $0.readNode(exchange.last).map(words) ?? "no such node" }
         case ("GET", _) where kinds[path] != nil: return try await list(exchange)
         case ("GET", _) where path == "/version":
-            let version = { (stated: StatedVersion) in "version \(stated.release.map { "\($0)" } ?? "unknown")" }
+            let version = { (stated: APIServerVersion) in "version \(stated.release.map { "\($0)" } ?? "unknown")" }
             return try await ask { version(try await KubernetesClient.serverVersion($0.requester)) }
         default: return try await ask { try await anything(exchange, $0) }
         }
@@ -76,19 +79,21 @@ struct RecordingTests {
 
     private static let kinds = Dictionary(grouping: WatchedKind.all(policyVersion: "policy/v1"), by: \.path)
 
-    private static func lease(_ exchange: Exchange, isNew: Bool) async throws -> String {
+    private static func lease(_ exchange: RecordedAPIExchange, isNew: Bool) async throws -> String {
         let path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
         let seen = "{\"metadata\":{\"name\":\"evenkeel\",\"resourceVersion\":\"5\"},\"spec\":{\"holderIdentity\":\"\"}}"
         var script = [(isNew ? "POST \(path)" : "PUT \(path)/evenkeel"): [exchange.answer]]
         if !isNew { script["GET \(path)/evenkeel"] = [.json(seen)] }
-        let call = try await StubAPI.call(script) { try await $0.acquireLease(holder: "run-1", duration: .seconds(30)) }
+        let call = try await StubAPIServer.call(script) {
+            try await $0.acquireLease(holder: "run-1", duration: .seconds(30))
+        }
         return "\(try call.value)"
     }
 
     /// Later pages, and the same page asked for again, are empty.
-    private static func list(_ exchange: Exchange) async throws -> String {
+    private static func list(_ exchange: RecordedAPIExchange) async throws -> String {
         let (key, kind) = ("GET \(exchange.place)", kinds[exchange.place]?.first?.type.kind ?? "")
-        let call = try await StubAPI.call([key: [exchange.answer, .list(kind)]]) { try await $0.snapshot() }
+        let call = try await StubAPIServer.call([key: [exchange.answer, .list(kind)]]) { try await $0.snapshot() }
         let (cluster, asked) = (try call.value, call.api.requests(key).count)
         let counts = [
             ("nodes", cluster.nodes.count), ("pods", cluster.pods.count), ("budgets", cluster.budgets.count),
@@ -98,11 +103,11 @@ struct RecordingTests {
         return (found.isEmpty ? "nothing" : found.joined(separator: ", ")) + (asked > 1 ? ", asked \(asked) times" : "")
     }
 
-    private static func watch(_ exchange: Exchange) async throws -> String {
+    private static func watch(_ exchange: RecordedAPIExchange) async throws -> String {
         var stream = exchange.answer
         stream.ends = stream.body.contains("\"ERROR\"")
         let expected = stream.ends ? 2 : stream.body.split(separator: "\n").count { !$0.contains("\"BOOKMARK\"") } + 1
-        return try await StubAPI.withClient(["WATCH \(exchange.place)": [stream, .openWatch]]) { client, _ in
+        return try await StubAPIServer.withClient(["WATCH \(exchange.place)": [stream, .openWatch]]) { client, _ in
             var counts: [String: Int] = [:]
             for try await observation in client.observe().prefix(expected) {
                 counts[words(observation), default: 0] += 1
@@ -112,7 +117,7 @@ struct RecordingTests {
     }
 
     /// What the client never asks for by itself: it can tell whether that went well, and whether to ask again.
-    private static func anything(_ exchange: Exchange, _ client: KubernetesClient) async throws -> String {
+    private static func anything(_ exchange: RecordedAPIExchange, _ client: KubernetesClient) async throws -> String {
         let method = HTTPRequest.Method(rawValue: exchange.method) ?? .GET
         let request = APITransport.Request(method: method, path: exchange.place, purpose: "ask")
         let answer = try await client.transport.exchange(request)
@@ -130,7 +135,7 @@ struct RecordingTests {
             + "\(node.unschedulable ? "cordoned" : "open"), taints [\(taints)]"
     }
 
-    private static func words(_ observation: ClusterObservation) -> String {
+    private static func words(_ observation: ClusterWatchEvent) -> String {
         switch observation {
         case .snapshot: "snapshot"
         case .relisted: "relisted"
@@ -157,7 +162,7 @@ struct RecordingTests {
         }
     }
 
-    private static func words(_ error: ControlError) -> String {
+    private static func words(_ error: ClusterAPIError) -> String {
         let code = error.description.split { !$0.isNumber }.first { $0.count == 3 && $0 != "127" }
         return "\(error.kind) (\(code ?? "-"))"
     }

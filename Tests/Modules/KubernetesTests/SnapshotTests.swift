@@ -33,7 +33,7 @@ struct SnapshotTests {
         #expect(!cluster.workloads.keys.contains { $0.kind == "ReplicaSet" })
         let job = WorkloadID(kind: "Job", namespace: "batch", name: "cleanup-29923626")
         var expected = Workload(id: job)
-        expected.jobFailures = JobFailures(limit: 6, count: 0)
+        expected.jobFailures = JobFailureCount(limit: 6, count: 0)
         expected.owner = OwnerReference(kind: "CronJob", name: "cleanup", uid: "")
         #expect(cluster.workloads[job] == expected)
         #expect(cluster.pod(PodID(namespace: "kube-system", name: "etcd-cp-1"))?.isMirror == true)

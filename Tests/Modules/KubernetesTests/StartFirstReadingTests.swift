@@ -89,11 +89,11 @@ struct StartFirstReadingTests {
             {"kind":"Deployment","metadata":{"namespace":"a","name":"solo","generation":1,"resourceVersion":"3"},\
             "spec":{\(spec)},"status":{"observedGeneration":1,"replicas":\(pods),"updatedReplicas":1}}
             """
-        let script: Script = [
+        let script: StubResponses = [
             "GET /api/v1/namespaces/a/pods/solo-5d4f-x": [.json(pod)], Self.eviction: [.json("{}", status: 201)],
             "GET \(Self.deployment)": [.json(json)], "PATCH \(Self.deployment)": [.json("{}")],
         ]
-        let call = try await StubAPI.call(script) { client in
+        let call = try await StubAPIServer.call(script) { client in
             client.starters.withLock { $0 = [WorkloadID(kind: "Deployment", namespace: "a", name: "solo")] }
             return try await client.evict(pod: PodID(namespace: "a", name: "solo-5d4f-x"), uid: "u1")
         }

@@ -37,13 +37,17 @@ struct StorageReadingTests {
         #expect(try read(bound, "},\"spec\":{}")?.binding == .unbound)
     }
 
-    private static let deletions: [(String, String, Volume.Deletion?)] = [
+    private static let deletions: [(String, String, Volume.PendingDeletion?)] = [
         ("PersistentVolumeClaim", "csi", .claim), ("PersistentVolume", "csi", .volume),
         ("PersistentVolume", "nfs", nil), ("PersistentVolume", "local", nil), ("StorageClass", "csi", nil),
     ]
 
     @Test(arguments: deletions)
-    func `what is deleted while in use stays bound`(kind: String, source: String, deletion: Volume.Deletion?) throws {
+    func `what is deleted while in use stays bound`(
+        kind: String,
+        source: String,
+        deletion: Volume.PendingDeletion?
+    ) throws {
         func part(_ other: String, _ name: String, _ spec: String) -> String {
             let end = other == kind ? #""deletionTimestamp":"2026-12-21T10:00:00Z""# : #""uid":"u""#
             return object(name, kind: other, end, spec: spec)

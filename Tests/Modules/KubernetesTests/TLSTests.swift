@@ -8,22 +8,22 @@ import Testing
 
 struct TLSTests {
     /// Why a client that trusts the authority cannot speak to a server behind this front; empty where it can.
-    private func failure(_ front: TLSFront, _ change: StubAPI.Change = { _ in }) async throws -> String {
-        try await StubAPI.serve(through: front) { _, port in
-            try await StubAPI.connect { config in
+    private func failure(_ front: TLSProxy, _ change: StubAPIServer.Change = { _ in }) async throws -> String {
+        try await StubAPIServer.serve(through: front) { _, port in
+            try await StubAPIServer.connect { config in
                 config.server = "https://127.0.0.1:\(port)"
-                config.authority = .init(pem: Certificates.authority, source: "ca.crt")
+                config.authority = .init(pem: TestCertificates.authority, source: "ca.crt")
                 try change(&config)
             }.failure
         }
     }
 
-    private let demanding = TLSFront(
-        certificate: Certificates.server,
-        key: Certificates.serverKey,
-        authority: Certificates.authority
+    private let demanding = TLSProxy(
+        certificate: TestCertificates.server,
+        key: TestCertificates.serverKey,
+        authority: TestCertificates.authority
     )
-    private func distrust(_ config: inout Kubeconfig) { config.authority?.pem = Certificates.otherAuthority }
+    private func distrust(_ config: inout Kubeconfig) { config.authority?.pem = TestCertificates.otherAuthority }
 
     @Test func `a server is spoken to only if the kubeconfig's authority vouches for it`() async throws {
         #expect(try await failure(.good) == "")
@@ -32,7 +32,7 @@ struct TLSTests {
     }
 
     @Test func `an expired certificate is told as such, unless the kubeconfig wants no verification`() async throws {
-        let expired = TLSFront(certificate: Certificates.expired, key: Certificates.expiredKey)
+        let expired = TLSProxy(certificate: TestCertificates.expired, key: TestCertificates.expiredKey)
         let reason = "its certificate expired at 2020-02-01T00:00:00.000Z: renew it on the control plane"
         #expect(try await failure(expired) == "refused: SERVER: \(reason)")
         #expect(try await failure(expired) { $0.skipsVerification = true } == "")
@@ -52,16 +52,17 @@ struct TLSTests {
 
     @Test func `a plugin's client certificate is shown to the server`() async throws {
         func line(key: String) async throws -> String {
-            let status = #"{"clientCertificateData":\#(quoted(Certificates.server)),"clientKeyData":\#(quoted(key))}"#
+            let status =
+                #"{"clientCertificateData":\#(quoted(TestCertificates.server)),"clientKeyData":\#(quoted(key))}"#
             let plugin = CredentialPlugin.shell(#"printf '{"status":%s}' "$STATUS""#, ["STATUS": status])
             return try await failure(demanding) { $0.plugin = plugin }
         }
-        #expect(try await line(key: Certificates.serverKey) == "")
+        #expect(try await line(key: TestCertificates.serverKey) == "")
         #expect(try await line(key: "").contains(/^refused: .*no PEM/))
     }
 
     @Test func `a server that does not speak TLS is told from one that does`() async throws {
-        let call = try await StubAPI.connect { $0.server = $0.server.replacing("http", with: "https") }
+        let call = try await StubAPIServer.connect { $0.server = $0.server.replacing("http", with: "https") }
         #expect(call.failure.contains("it does not speak TLS"))
     }
 
@@ -72,13 +73,13 @@ struct TLSTests {
                 return channel.eventLoop.makeSucceededVoidFuture()
             }
             .bind(host: "127.0.0.1", port: 0).get()
-        let call = try await StubAPI.connect { $0.server = "https://127.0.0.1:\(server.localAddress?.port ?? 0)" }
+        let call = try await StubAPIServer.connect { $0.server = "https://127.0.0.1:\(server.localAddress?.port ?? 0)" }
         #expect(call.failure.hasPrefix("unreachable"))
         try await server.close()
     }
 }
 
-extension TLSFront {
-    static var good: TLSFront { TLSFront(certificate: Certificates.server, key: Certificates.serverKey) }
-    static var named: TLSFront { TLSFront(certificate: Certificates.named, key: Certificates.namedKey) }
+extension TLSProxy {
+    static var good: TLSProxy { TLSProxy(certificate: TestCertificates.server, key: TestCertificates.serverKey) }
+    static var named: TLSProxy { TLSProxy(certificate: TestCertificates.named, key: TestCertificates.namedKey) }
 }

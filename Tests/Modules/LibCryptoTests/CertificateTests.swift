@@ -26,19 +26,19 @@ struct CertificateTests {
         """
 
     @Test func `a certificate tells when it ends`() {
-        let ends = Certificate.all(pem: "Text before it.\n" + Self.certificate + Self.certificate).map(\.end)
+        let ends = X509Certificate.all(pem: "Text before it.\n" + Self.certificate + Self.certificate).map(\.end)
         #expect(ends == [2_661_765_872, 2_661_765_872])
     }
 
     @Test func `what is broken, or no certificate, is none`() {
         let broken = Self.certificate.replacing("M", with: "N")
         for text in ["", "nonsense", Self.key, broken, Self.certificate + broken] {
-            #expect(Certificate.all(pem: text).isEmpty, "\(text)")
+            #expect(X509Certificate.all(pem: text).isEmpty, "\(text)")
         }
     }
 
     @Test func `a private key is told from everything else`() {
-        #expect(Certificate.isKey(pem: Self.key))
-        for text in ["", "nonsense", Self.certificate] { #expect(!Certificate.isKey(pem: text)) }
+        #expect(X509Certificate.isKey(pem: Self.key))
+        for text in ["", "nonsense", Self.certificate] { #expect(!X509Certificate.isKey(pem: text)) }
     }
 }

@@ -39,7 +39,7 @@ struct LibCryptoTests {
         let secret = [UInt8](repeating: 0, count: algorithm.length - 1) + [7]
         let key = try #require(SigningKey(algorithm, secret: secret))
         let signature = try #require(Array("data".utf8).withUnsafeBytes { key.signature(of: $0) })
-        let numbers = try #require(ECDSANumbers(der: signature))
+        let numbers = try #require(ECDSASignature(der: signature))
         for number in [numbers.r, numbers.s] {
             #expect(number.first != 0 && number.count <= algorithm.length && number.count > algorithm.length - 8)
         }
@@ -48,6 +48,6 @@ struct LibCryptoTests {
     @Test func `what is no key is refused`() {
         #expect(SigningKey(.ed25519, secret: [1, 2, 3]) == nil)
         #expect(SigningKey(.p256, secret: [UInt8](repeating: 7, count: 33)) == nil)
-        #expect(ECDSANumbers(der: [0x30, 0x01]) == nil)
+        #expect(ECDSASignature(der: [0x30, 0x01]) == nil)
     }
 }

@@ -12,7 +12,7 @@ import Testing
     // MARK: Reaching
 
     @Test func `one login serves all steps of a node, and a closed shell stays closed`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let shell = node.shell()
             try await shell.reach(node.target)
             let step = PlaybookStep(name: "s", check: "false", run: "echo hello", verify: "true")
@@ -32,7 +32,7 @@ import Testing
     )
         async throws
     {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             node.options.loginsAtOnce = places
             node.options.jumps = Array(repeating: node.target.endpoint, count: jumps)
             let (shell, step) = (node.shell(), PlaybookStep(name: "s", run: "echo \"$NUMBER\""))
@@ -49,7 +49,7 @@ import Testing
     @Test func `a refusal names the node: no command, a closed port, a wrong key or passphrase, an unknown host`()
         async throws
     {
-        try await TestNode.run(["ForceCommand false"]) { node in
+        try await SSHTestNode.run(["ForceCommand false"]) { node in
             func refusal() async -> String {
                 let error = await #expect(throws: SSHError.self) { try await node.shell().reach(node.target) }
                 return error?.description ?? ""
@@ -63,7 +63,7 @@ import Testing
                 try await node.shell().perform(PlaybookStep(name: "s", run: "true", retries: 3), on: closed)
             }
 
-            try await SSHKeyPairs.shared.write(to: node.path("locked"), passphrase: "open sesame")
+            try await SSHKeyPairPool.shared.write(to: node.path("locked"), passphrase: "open sesame")
             node.options.credentials = [.privateKeyFile(path: node.path("locked"), passphrase: "wrong sesame")]
             let locked = await refusal()
             #expect(
@@ -87,7 +87,7 @@ import Testing
     private func cutOnce(_ mark: String) -> String { "test -e ~/\(mark) && exit 0; touch ~/\(mark); \(cutConnection)" }
 
     @Test func `the check tells whether a script did its work before the connection broke`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let done = PlaybookStep(name: "s", check: "test -e ~/a", run: cutOnce("a"), verify: "echo verified")
             let report = try await node.perform(done)
             #expect(report.outcome == .done && report.attempts == 1 && report.output.hasSuffix("verified\n"))
@@ -100,7 +100,7 @@ import Testing
     }
 
     @Test func `what only looks is asked again when its connection breaks`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let shell = node.shell()
             let script = "echo asked >>~/asked; \(cutOnce("a"))"
             #expect(try await shell.reconnectingOnce(node.target) { try await $0.execute(script) }.succeeded)
@@ -114,7 +114,7 @@ import Testing
     }
 
     @Test func `a host whose key changes between two steps is refused, naming both keys`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let (shell, step) = (node.shell(), PlaybookStep(name: "s", run: "true"))
             #expect(try await shell.perform(step, on: node.target).failure == nil)
             try await node.host.kill()
@@ -133,7 +133,7 @@ import Testing
     @Test func `a script that outlives its connection is waited for, never begun beside itself, and its outcome taken`()
         async throws
     {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let script = "echo begun >>~/begun; \(cutConnection)\nuntil test -e ~/go; do sleep 0.05; done; touch ~/done"
             var step = PlaybookStep(name: "s", run: script, timeout: .seconds(60))
             let first = try await node.perform(step)
@@ -145,7 +145,7 @@ import Testing
             #expect(other.outcome == .failed && other.failure?.contains("still runs on the node") == true)
 
             step.check = "echo asked >>~/asked; test -e ~/done"
-            let time = LeapTime { count in
+            let time = AutoAdvancingClock { count in
                 // It asks in vain at first, then the first script is let go.
                 if count == 3 { try node.write("", to: "go") }
                 if count >= 3 { try await wait { node.exists("done") } }

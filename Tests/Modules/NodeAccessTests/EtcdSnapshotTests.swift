@@ -4,7 +4,7 @@ import Testing
 @testable import NodeAccess
 
 /// Snapshots of real etcd, by the checks and steps that `kubeadm-upgrade` has for them.
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct EtcdSnapshotTests {
     private static let file = "/var/backups/evenkeel/etcd-run-before-v1.36.2.db"
     private static let serve = "serve etcd https://127.0.0.1:2379"
@@ -21,20 +21,20 @@ struct EtcdSnapshotTests {
         api_server https://192.0.2.1:2379,https://192.0.2.2:2379,https://192.0.2.3:2379
         """
 
-    private func withMachine(after setUp: String, _ body: (inout PracticeMachine) async throws -> Void) async throws {
-        try await PracticeMachine.run("kubeadm-upgrade", as: .firstControlPlane, to: "v1.36.2") { machine in
+    private func withMachine(after setUp: String, _ body: (inout DisposableMachine) async throws -> Void) async throws {
+        try await DisposableMachine.run("kubeadm-upgrade", as: .firstControlPlane, to: "v1.36.2") { machine in
             machine.playbook.stages.removeAll { stage in !stage.steps.contains { $0.name == "take an etcd snapshot" } }
             machine.playbook.requires = .init()
-            try await EtcdMachine.isolate(machine) {
+            try await IsolatedEtcdMachine.isolate(machine) {
                 try await machine.withEtcd(setUp)
                 try await body(&machine)
             }
         }
     }
 
-    @Test(arguments: EtcdMachine.installations.keys.sorted())
+    @Test(arguments: IsolatedEtcdMachine.installations.keys.sorted())
     func `the snapshot that the notice names is restored by etcd's own tools`(installation: String) async throws {
-        try await withMachine(after: try #require(EtcdMachine.installations[installation])) { machine throws in
+        try await withMachine(after: try #require(IsolatedEtcdMachine.installations[installation])) { machine throws in
             #expect(try await machine.preflight().findings == [])
             #expect(try await machine.command("ls /var/backups").contains("evenkeel") == false)
             #expect(try await machine.perform().noticeLines == ["the etcd snapshot is \(Self.file)"])

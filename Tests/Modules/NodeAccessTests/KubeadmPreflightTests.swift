@@ -4,7 +4,7 @@ import Testing
 @testable import NodeAccess
 
 /// The checks of the kubeadm playbook. apt and tar are real here; `make e2e` has the real kubeadm, kubelet and systemd.
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct KubeadmPreflightTests {
     /// Has no image, and a registry with those of /var/lib/registry.
     private static let ctr = """
@@ -13,7 +13,7 @@ struct KubeadmPreflightTests {
         """
 
     private static let setUp = """
-        printf '%s\\n' '[Service]' EnvironmentFile=-\(KubeadmNode.flags) EnvironmentFile=-/etc/default/kubelet \\
+        printf '%s\\n' '[Service]' EnvironmentFile=-\(FakeKubeadmNode.flags) EnvironmentFile=-/etc/default/kubelet \\
           'ExecStart=/usr/bin/kubelet $KUBELET_KUBEADM_ARGS \\' '  $KUBELET_EXTRA_ARGS' >/var/lib/unit
         echo 'failSwapOn: false' >/var/lib/kubelet/config.yaml
         echo 'KUBELET_EXTRA_ARGS="--config /var/lib/kubelet/config.yaml --hostname-override=node-1"' >/etc/default/kubelet
@@ -23,11 +23,11 @@ struct KubeadmPreflightTests {
 
     /// - Parameter checks: the functions that run. The others have tests of their own.
     private func withNode(
-        as role: PlaybookRole = .worker,
+        as role: PlaybookNodeRole = .worker,
         checks: [String],
-        _ body: (inout PracticeMachine) async throws -> Void
+        _ body: (inout DisposableMachine) async throws -> Void
     ) async throws {
-        try await KubeadmNode.run(as: role) { machine in
+        try await FakeKubeadmNode.run(as: role) { machine in
             for stage in machine.playbook.stages.indices {
                 machine.playbook.stages[stage].preflight.removeAll { !checks.contains($0.run ?? "") }
             }
@@ -45,7 +45,7 @@ struct KubeadmPreflightTests {
     /// Plants each defect, expects exactly its code, and takes it away again.
     private func expect(
         _ defects: [(plant: String, code: String, remove: String)],
-        on machine: PracticeMachine
+        on machine: DisposableMachine
     )
         async throws
     {
@@ -73,7 +73,7 @@ struct KubeadmPreflightTests {
 
     @Test func `all missing and wrong packages are named at once`() async throws {
         try await withNode(checks: ["check_packages"]) { machine in
-            let packages = KubeadmNode.packages
+            let packages = FakeKubeadmNode.packages
             try await machine.makePackage("kubeadm", "1.36.2-1.1", in: packages, program: "echo v1.36.1")
             try await machine.command("cd \(packages); rm kubectl_*; truncate --size 900 kubelet_*")
             let result = try await machine.preflight(["EXTRA": "a.deb"])
@@ -86,9 +86,9 @@ struct KubeadmPreflightTests {
         try await withNode(checks: ["check_packages", "check_kubelet", "check_kubeadm", "check_images"]) { machine in
             for name in ["kubeadm", "kubelet"] {
                 let program = "echo \(name) >>/var/log/calls"
-                try await machine.makePackage(name, "1.36.2-1.1", in: KubeadmNode.packages, program: program)
+                try await machine.makePackage(name, "1.36.2-1.1", in: FakeKubeadmNode.packages, program: program)
             }
-            try await machine.command("chown nobody \(KubeadmNode.packages)")
+            try await machine.command("chown nobody \(FakeKubeadmNode.packages)")
             #expect(try await machine.preflight().findings.map(\.code) == ["package-folder-unsafe"])
             #expect(try await machine.calls().isEmpty)
         }
@@ -156,8 +156,8 @@ struct KubeadmPreflightTests {
                 ],
                 on: machine
             )
-            let later = KubeadmNode.kubeadm("1.37.1")
-            try await machine.makePackage("kubeadm", "1.37.1-1.1", in: KubeadmNode.packages, program: later)
+            let later = FakeKubeadmNode.kubeadm("1.37.1")
+            try await machine.makePackage("kubeadm", "1.37.1-1.1", in: FakeKubeadmNode.packages, program: later)
             (machine.environment.fromVersion, machine.environment.targetVersion) = ("v1.36.2", "v1.37.1")
             #expect(try await machine.preflight().findings == [])
             #expect(try await machine.preflight(["PATCHES": "/none"]).findings.map(\.code) == ["kubeadm/patches"])
@@ -174,7 +174,7 @@ struct KubeadmPreflightTests {
             }
             try await machine.command(
                 """
-                : >/var/lib/registry; mkdir -p /source/images; cd /source; cp \(KubeadmNode.packages)/*.deb .
+                : >/var/lib/registry; mkdir -p /source/images; cd /source; cp \(FakeKubeadmNode.packages)/*.deb .
                 echo '[{"RepoTags":["mirror/kube-proxy:v1.36.2"]}]' >manifest.json
                 head -c 99999 /dev/zero >layer; tar -cf images/proxy.tar manifest.json layer
                 head -c 50000 images/proxy.tar >images/cut.tar

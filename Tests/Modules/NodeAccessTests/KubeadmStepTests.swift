@@ -4,32 +4,32 @@ import TestSupport
 import Testing
 
 /// The kubeadm playbook from beginning to end, with real apt and dnf. The cluster's programs stand in.
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct KubeadmStepTests {
     private static let restart = [
         "systemctl daemon-reload", "systemctl restart kubelet", "systemctl is-active --quiet kubelet",
     ]
 
     private static let calls = [
-        (PlaybookRole.firstControlPlane, ["kubeadm upgrade apply --yes v1.36.2"], [] as [String]),
+        (PlaybookNodeRole.firstControlPlane, ["kubeadm upgrade apply --yes v1.36.2"], [] as [String]),
         (.worker, ["kubeadm upgrade node"], ["kubeadm upgrade node"]),
         (.controlPlane, ["kubeadm upgrade node"], []),
     ]
 
     @Test(arguments: calls)
     func `the calls in their order, and the second time only what harms nothing`(
-        role: PlaybookRole,
+        role: PlaybookNodeRole,
         first: [String],
         again: [String]
     ) async throws {
-        try await KubeadmNode.run(as: role) { machine in
+        try await FakeKubeadmNode.run(as: role) { machine in
             let reports = try await machine.perform()
             #expect(reports.trouble == nil)
             #expect(reports.map(\.name) == machine.playbook.steps(for: role).map(\.name))
             #expect(try await machine.calls() == first + Self.restart)
             let versions = try await machine.command("kubeadm version; kubelet --version; apt-mark showhold")
             #expect(versions == "v1.36.2\nKubernetes v1.36.2\nkubeadm\nkubectl\nkubelet\n")
-            let flags = try await machine.command("cat \(KubeadmNode.flags)")
+            let flags = try await machine.command("cat \(FakeKubeadmNode.flags)")
             #expect(flags == "KUBELET_KUBEADM_ARGS=\"--node-ip=10.0.0.7 --v=2\"\n", "this kubelet would not start")
             let second = try await machine.perform()
             #expect(second.trouble == nil)
@@ -47,14 +47,14 @@ struct KubeadmStepTests {
         ("staying", "restart kubelet"),
     ]
 
-    @Test(arguments: faults.prefix(Thoroughness.cases(1, of: faults.count)))
+    @Test(arguments: faults.prefix(TestThoroughness.cases(1, of: faults.count)))
     func `a failure at any step stops there, and the next run ends what was begun`(
         fault: String,
         step: String
     )
         async throws
     {
-        try await KubeadmNode.run(as: .firstControlPlane) { machine in
+        try await FakeKubeadmNode.run(as: .firstControlPlane) { machine in
             let hidden = ["package": "kubeadm", "kubelet-package": "kubelet"][fault]
             if let hidden { try await machine.command("mv /var/lib/evenkeel/packages/\(hidden)_* /old/") }
             if hidden == nil { try await machine.fail(fault) }
@@ -69,13 +69,13 @@ struct KubeadmStepTests {
     }
 
     /// `kubeadm upgrade` does much after the API server has its new version, and may end anywhere.
-    @Test(arguments: [(PlaybookRole.firstControlPlane, "apply"), (.controlPlane, "node")])
+    @Test(arguments: [(PlaybookNodeRole.firstControlPlane, "apply"), (.controlPlane, "node")])
     func `an upgrade that is cut off after any phase is completed by the next run`(
-        role: PlaybookRole,
+        role: PlaybookNodeRole,
         command: String
     ) async throws {
-        let phases = try #require(KubeadmNode.phases[command])
-        try await KubeadmNode.run(as: role) { machine in
+        let phases = try #require(FakeKubeadmNode.phases[command])
+        try await FakeKubeadmNode.run(as: role) { machine in
             for stage in machine.playbook.stages.indices {
                 machine.playbook.stages[stage].steps.removeAll { !$0.name.hasPrefix("upgrade the control plane") }
             }
@@ -99,7 +99,7 @@ struct KubeadmStepTests {
     @Test(.thorough) func `from .rpm files: no repository is asked, and a file that is missing stops it`()
         async throws
     {
-        try await KubeadmNode.run("kubeadm-upgrade-rpm") { machine in
+        try await FakeKubeadmNode.run("kubeadm-upgrade-rpm") { machine in
             try await machine.command(
                 """
                 mkdir -p /etc/yum.repos.d
@@ -118,13 +118,13 @@ struct KubeadmStepTests {
     }
 
     @Test(arguments: [
-        (PlaybookRole.firstControlPlane, "apply --yes v1.36.2"), (.controlPlane, "node"), (.worker, "node"),
+        (PlaybookNodeRole.firstControlPlane, "apply --yes v1.36.2"), (.controlPlane, "node"), (.worker, "node"),
     ])
     func `each upgrade command gets the patches, and the checks to ignore`(
-        role: PlaybookRole,
+        role: PlaybookNodeRole,
         command: String
     ) async throws {
-        try await KubeadmNode.run(as: role) { machine in
+        try await FakeKubeadmNode.run(as: role) { machine in
             let reports = try await machine.perform(["PATCHES": "/etc/patches", "IGNORE_CHECKS": "CreateJob"])
             #expect(reports.trouble == nil)
             let options = "--patches /etc/patches --ignore-preflight-errors CreateJob"
@@ -133,9 +133,9 @@ struct KubeadmStepTests {
     }
 
     @Test func `the files of EXTRA are installed with kubeadm already`() async throws {
-        try await KubeadmNode.run { machine in
+        try await FakeKubeadmNode.run { machine in
             for name in ["cri-tools", "kubernetes-cni"] {
-                try await machine.makePackage(name, "2", in: KubeadmNode.packages, program: "echo \(name)")
+                try await machine.makePackage(name, "2", in: FakeKubeadmNode.packages, program: "echo \(name)")
             }
             try await machine.fail("kubeadm-node")
             let reports = try await machine.perform(["EXTRA": "cri-tools_2_all.deb kubernetes-cni_2_all.deb"])

@@ -4,16 +4,16 @@ import TestSupport
 import Testing
 
 /// What the kubeadm playbook does around `kubeadm upgrade`: images, bundles, the API server's clients and holds.
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct KubeadmUpgradeTests {
     private static let etcdManifest = "/etc/kubernetes/manifests/etcd.yaml"
 
     private func withNode(
-        as role: PlaybookRole,
+        as role: PlaybookNodeRole,
         only stepPrefix: String = "",
-        _ body: (inout PracticeMachine) async throws -> Void
+        _ body: (inout DisposableMachine) async throws -> Void
     ) async throws {
-        try await KubeadmNode.run(as: role) { machine in
+        try await FakeKubeadmNode.run(as: role) { machine in
             for stage in machine.playbook.stages.indices {
                 machine.playbook.stages[stage].steps.removeAll { !$0.name.hasPrefix(stepPrefix) }
             }
@@ -31,8 +31,8 @@ struct KubeadmUpgradeTests {
         esac
         """
 
-    @Test(arguments: [PlaybookRole.firstControlPlane, .worker])
-    func `a node has its images before any leaves service`(role: PlaybookRole) async throws {
+    @Test(arguments: [PlaybookNodeRole.firstControlPlane, .worker])
+    func `a node has its images before any leaves service`(role: PlaybookNodeRole) async throws {
         try await withNode(as: role) { machine in
             try await machine.standIn(Self.crictl, for: "crictl")
             try await machine.command("echo mirror/dns/coredns:v1.12.0 >/var/lib/images")
@@ -75,12 +75,17 @@ struct KubeadmUpgradeTests {
     private static let bundle = ["BUNDLE": "bundle.tar.gz"]
 
     @Test func `one bundle serves each minor of a plan, and a corrected bundle replaces its files`() async throws {
-        try await KubeadmNode.run("kubeadm-upgrade-bundle") { machine in
+        try await FakeKubeadmNode.run("kubeadm-upgrade-bundle") { machine in
             machine.inputs.merge(Self.bundle) { $1 }
             try await machine.standIn(Self.crictl, for: "crictl")
             try await machine.standIn("echo \"ctr $*\" >>/var/log/calls; cat $5 >>/var/lib/images", for: "ctr")
-            let packages = KubeadmNode.packages
-            try await machine.makePackage("kubeadm", "1.37.1-1.1", in: packages, program: KubeadmNode.kubeadm("1.37.1"))
+            let packages = FakeKubeadmNode.packages
+            try await machine.makePackage(
+                "kubeadm",
+                "1.37.1-1.1",
+                in: packages,
+                program: FakeKubeadmNode.kubeadm("1.37.1")
+            )
             try await machine.command(
                 """
                 mv \(packages) /source; cd /source; mkdir images
@@ -105,7 +110,7 @@ struct KubeadmUpgradeTests {
     }
 
     @Test(.thorough) func `a bundle of another version is undone`() async throws {
-        try await PracticeMachine.run("kubeadm-upgrade-bundle", to: "v1.36.2", inputs: Self.bundle) { machine in
+        try await DisposableMachine.run("kubeadm-upgrade-bundle", to: "v1.36.2", inputs: Self.bundle) { machine in
             try await machine.command(
                 "cd /; mkdir x; touch x/kubeadm_1.36.1-1.1_all.deb; tar -czf ~/bundle.tar.gz -C x ."
             )
@@ -136,14 +141,14 @@ struct KubeadmUpgradeTests {
         """
 
     @Test(arguments: [
-        (PlaybookRole.firstControlPlane, "", true, true, true),
+        (PlaybookNodeRole.firstControlPlane, "", true, true, true),
         (.controlPlane, "confirm", true, true, true),
         (.firstControlPlane, "", true, false, false),
         (.controlPlane, "", false, true, false),
         (.controlPlane, "trial", true, true, false),
     ])
     func `the API server ends before kubeadm only if the node's etcd is replaced and its clients have another one`(
-        role: PlaybookRole,
+        role: PlaybookNodeRole,
         upgradeStep: String,
         hasEtcd: Bool,
         hasOthers: Bool,
@@ -175,9 +180,9 @@ struct KubeadmUpgradeTests {
             try await machine.command(
                 """
                 apt-mark hold kubeadm kubelet; mkdir /package
-                dpkg-deb --raw-extract \(KubeadmNode.packages)/kubelet_*.deb /package
+                dpkg-deb --raw-extract \(FakeKubeadmNode.packages)/kubelet_*.deb /package
                 printf '#!/bin/sh\\ntest ! -e /fail/postinst\\n' >/package/DEBIAN/postinst; chmod 755 /package/DEBIAN/postinst
-                dpkg-deb -Znone --build /package \(KubeadmNode.packages)
+                dpkg-deb -Znone --build /package \(FakeKubeadmNode.packages)
                 """
             )
             try await machine.fail("postinst")

@@ -6,7 +6,7 @@ import Testing
 @testable import NodeAccess
 
 /// A node leaves its cluster and joins it again, on a machine whose cluster programs stand in.
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct NodeReplaceTests {
     /// Keeps what kubeadm keeps of a node, and what it read of its settings.
     private static let kubeadm = """
@@ -44,7 +44,7 @@ struct NodeReplaceTests {
         "CERTIFICATE_KEY": "f00d",
     ]
 
-    private func member(_ machine: PracticeMachine) async throws {
+    private func member(_ machine: DisposableMachine) async throws {
         try await machine.standIn(Self.kubeadm, for: "kubeadm")
         try await machine.standIn("", for: "kubelet")
         try await machine.standIn(Self.kubectl, for: "kubectl")
@@ -54,11 +54,11 @@ struct NodeReplaceTests {
         )
     }
 
-    @Test(arguments: [PlaybookRole.worker, .controlPlane])
+    @Test(arguments: [PlaybookNodeRole.worker, .controlPlane])
     func `a node leaves and joins once, its etcd member first, and no secret is in an argument`(
-        role: PlaybookRole
+        role: PlaybookNodeRole
     ) async throws {
-        try await PracticeMachine.run("node-replace", as: role, inputs: Self.inputs) { machine in
+        try await DisposableMachine.run("node-replace", as: role, inputs: Self.inputs) { machine in
             try await member(machine)
             #expect(try await machine.perform().notDone == [])
             let etcd = role == .worker ? [] : ["kubectl readyz", "kubeadm reset phase remove-etcd-member"]
@@ -95,7 +95,7 @@ struct NodeReplaceTests {
     func `a node joins with its flags, socket and address, also in a new run after the reset`(
         api: String
     ) async throws {
-        try await PracticeMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
+        try await DisposableMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
             try await member(machine)
             try await machine.command(Self.ownSettings)
             var interrupted = machine
@@ -132,10 +132,10 @@ struct NodeReplaceTests {
     @Test func `a flag that cannot be written again is refused before the node leaves service`()
         async throws
     {
-        try await PracticeMachine.run("node-replace", inputs: Self.inputs) { machine in
+        try await DisposableMachine.run("node-replace", inputs: Self.inputs) { machine in
             try await member(machine)
             for (line, lost) in [("KUBELET_KUBEADM_ARGS=\"-v=2\"", "-v=2"), ("GOGC=50", "GOGC")] {
-                try await machine.command("mkdir -p /var/lib/kubelet; echo '\(line)' >\(KubeadmNode.flags)")
+                try await machine.command("mkdir -p /var/lib/kubelet; echo '\(line)' >\(FakeKubeadmNode.flags)")
                 let found = try await machine.preflight().findings.first { $0.code == "kubelet/flags" }
                 #expect(found?.text.hasSuffix("so it would be lost: \(lost)") == true)
                 let reports = try await machine.prepare()
@@ -146,7 +146,7 @@ struct NodeReplaceTests {
     }
 
     @Test func `the join waits for the old Node, and a machine without flags says so`() async throws {
-        try await PracticeMachine.run("node-replace", inputs: Self.inputs) { machine in
+        try await DisposableMachine.run("node-replace", inputs: Self.inputs) { machine in
             try await member(machine)
             try await machine.command("touch /run/ready")
             let reports = try await machine.perform()
@@ -183,7 +183,7 @@ struct NodeReplaceTests {
     @Test(.thorough) func `the new member of etcd is awaited until it has caught up and has a vote`()
         async throws
     {
-        try await PracticeMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
+        try await DisposableMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
             try await member(machine)
             let join = """
                 \(Self.etcd)
@@ -222,7 +222,7 @@ struct NodeReplaceTests {
     func `a join that fails half-way is reset and tried again, and leaves no secret behind`()
         async throws
     {
-        try await PracticeMachine.run("node-replace", inputs: Self.inputs) { machine in
+        try await DisposableMachine.run("node-replace", inputs: Self.inputs) { machine in
             try await member(machine)
             try await machine.fail("half-way")
             let reports = try await machine.perform()
@@ -249,7 +249,7 @@ struct NodeReplaceTests {
         ]
     )
     func `what fails stops there, with the node as it was`(fault: String, step: String) async throws {
-        try await PracticeMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
+        try await DisposableMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
             try await member(machine)
             try await machine.fail(fault)
             #expect(try await machine.perform().failedStep == step)
@@ -260,7 +260,7 @@ struct NodeReplaceTests {
     }
 
     @Test func `a secret that is missing or has expired is refused before the node leaves service`() async throws {
-        try await PracticeMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
+        try await DisposableMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
             try await member(machine)
             let missing = try await machine.prepare(["CERTIFICATE_KEY": ""])
             #expect(missing.trouble?.contains("CERTIFICATE_KEY is needed") == true)
@@ -278,7 +278,7 @@ struct NodeReplaceTests {
 
     @Test func `preflight names a wrong CA_HASH, and each check of kubeadm that the reset does not mend`() async throws
     {
-        try await PracticeMachine.run("node-replace", inputs: Self.inputs) { machine in
+        try await DisposableMachine.run("node-replace", inputs: Self.inputs) { machine in
             try await member(machine)
             let hash = try await machine.command(
                 """

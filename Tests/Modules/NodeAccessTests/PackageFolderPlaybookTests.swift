@@ -3,7 +3,7 @@ import Config
 import Rollout
 import Testing
 
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct PackageFolderPlaybookTests {
     /// What is wrong with a folder, how it came to be so, and what the refusal names.
     private static let faults = [
@@ -22,7 +22,7 @@ struct PackageFolderPlaybookTests {
     private static let folder = "/var/lib/evenkeel/packages"
 
     @Test func `a folder that others may change is refused by name, and the advice mends it`() async throws {
-        try await PackageSite.run("service-reboot", with: .apt) { machine, _ in
+        try await PackageScripts.run("service-reboot", with: .apt) { machine, _ in
             machine.playbook.needed = nil
             for (what, fault, name) in Self.faults {
                 try await machine.command("mkdir -p \(Self.folder); touch \(Self.folder)/one.deb; \(fault)")
@@ -39,7 +39,7 @@ struct PackageFolderPlaybookTests {
     }
 
     @Test func `packages in the folder of earlier versions are used, unless the new one is there`() async throws {
-        try await PackageSite.run("service-reboot", with: .apt) { machine, site in
+        try await PackageScripts.run("service-reboot", with: .apt) { machine, site in
             let none = try await machine.perform()
             #expect(none.last?.output.contains("there is no folder \(Self.folder): make it as root") == true)
             try await machine.command(

@@ -5,20 +5,20 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct PackagePreflightTests {
     /// A defect, the codes that the checks must report, and the shell that removes it. The files of /source are restored
     /// in any case.
-    private typealias Defect = (plant: String, codes: [String], mend: String)
+    private typealias PackageDefect = (plant: String, codes: [String], mend: String)
 
     /// The machine has the packages `one`, `other` and `kubelet`. /source has an update of `one`.
     private func expect(
         _ playbook: String,
         with manager: PackageManager,
-        _ defects: (PackageSite) -> [Defect]
+        _ defects: (PackageScripts) -> [PackageDefect]
     ) async throws {
         let inputs = playbook == "service-reboot" ? ["PACKAGE_DIR": "/source"] : [:]
-        try await PackageSite.run(playbook, with: manager, inputs: inputs) { machine, site in
+        try await PackageScripts.run(playbook, with: manager, inputs: inputs) { machine, site in
             machine.playbook.needed = nil
             try await machine.command(
                 site.make("one", "1", in: "/old") + site.make("other", "1", in: "/old")
@@ -35,7 +35,7 @@ struct PackagePreflightTests {
         }
     }
 
-    @Test(arguments: PackageManager.allCases.prefix(Thoroughness.cases(2, of: 3)))
+    @Test(arguments: PackageManager.allCases.prefix(TestThoroughness.cases(2, of: 3)))
     func `defects of the files in a folder`(manager: PackageManager) async throws {
         try await expect("service-reboot", with: manager) { site in
             [
@@ -90,7 +90,7 @@ struct PackagePreflightTests {
         }
     }
 
-    @Test(arguments: PackageManager.allCases.prefix(Thoroughness.cases(2, of: 3)))
+    @Test(arguments: PackageManager.allCases.prefix(TestThoroughness.cases(2, of: 3)))
     func `defects of a package source`(manager: PackageManager) async throws {
         try await expect("os-patch", with: manager) { site in
             let wantSignature =

@@ -5,7 +5,7 @@ import Testing
 @testable import NodeAccess
 
 /// The playbooks for k3s and RKE2. Both programs and systemd are stand-ins; etcd, tar and rpm are real.
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct RancherUpgradeTests {
     private static let folder = "/var/lib/evenkeel/packages"
 
@@ -57,11 +57,11 @@ struct RancherUpgradeTests {
 
     private func withNode(
         _ product: String,
-        as role: PlaybookRole = .worker,
+        as role: PlaybookNodeRole = .worker,
         after setUp: String,
-        _ body: (inout PracticeMachine) async throws -> Void
+        _ body: (inout DisposableMachine) async throws -> Void
     ) async throws {
-        try await PracticeMachine.run("\(product)-upgrade", as: role, to: "v1.36.2") { machine in
+        try await DisposableMachine.run("\(product)-upgrade", as: role, to: "v1.36.2") { machine in
             try await machine.standIn(Self.systemctl, for: "systemctl")
             try await machine.standIn(#"test "$1" = -m && echo x86_64 || exec /bin/uname "$@""#, for: "uname")
             try await machine.command("\(Self.functions)\n\(setUp)")
@@ -196,10 +196,10 @@ struct RancherUpgradeTests {
           >/etc/rancher/k3s/config.yaml.d/store.yaml
         """
 
-    @Test(arguments: [EtcdMachine.installations["inside k3s, with a data folder of its own"], externalEtcd])
+    @Test(arguments: [IsolatedEtcdMachine.installations["inside k3s, with a data folder of its own"], externalEtcd])
     func `the first server takes a snapshot of embedded or external etcd`(etcd: String?) async throws {
         try await withNode("k3s", as: .firstControlPlane, after: Self.k3sServer) { machine in
-            try await EtcdMachine.isolate(machine) { [machine] in
+            try await IsolatedEtcdMachine.isolate(machine) { [machine] in
                 try await machine.withEtcd(try #require(etcd))
                 let file = "/var/backups/evenkeel/etcd-run-before-v1.36.2.db"
                 #expect(try await machine.preflight().findings == [])

@@ -4,14 +4,14 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct RebootPlaybookTests {
     private static let runningKernel = #""/boot/vmlinuz-$(uname -r)""#
 
     @Test func `kernel-reboot: only a node with a newer kernel reboots, or every one where that is forced, once`()
         async throws
     {
-        try await PackageSite.run("kernel-reboot", with: .apt) { machine, _ in
+        try await PackageScripts.run("kernel-reboot", with: .apt) { machine, _ in
             try await machine.command("uname -v >\(Self.runningKernel); touch /boot/vmlinuz-0-rescue-1f")
             #expect(try await machine.perform().lines == ["reboot: alreadyDone"])
             #expect(try await machine.needs().outcome == .alreadyDone)
@@ -33,9 +33,9 @@ struct RebootPlaybookTests {
 
     @Test func `each system's sign of a due reboot counts, for the playbooks and for the facts of a node`() async throws
     {
-        try await PackageSite.run("kernel-reboot", with: .apt) { machine, site in
+        try await PackageScripts.run("kernel-reboot", with: .apt) { machine, site in
             let debian = site.make("libc6", "2", in: "/libc") + site.install("/libc")
-            let redHat = PackageSite(manager: .dnf).make("glibc", "2", in: "/glibc") + "rpm --install /glibc/*"
+            let redHat = PackageScripts(manager: .dnf).make("glibc", "2", in: "/glibc") + "rpm --install /glibc/*"
             let oldKubelet = """
                 cp /bin/sleep /usr/bin/kubelet; setsid kubelet 60 >/dev/null 2>&1 </dev/null &
                 echo $! >/run/kubelet; until grep -qx kubelet /proc/$!/comm; do :; done; rm /usr/bin/kubelet
@@ -65,7 +65,7 @@ struct RebootPlaybookTests {
     @Test func `with rpm a node reboots until it runs the newest kernel of its kind, or the one of the boot loader`()
         async throws
     {
-        try await PackageSite.run("kernel-reboot", with: .dnf) { machine, site in
+        try await PackageScripts.run("kernel-reboot", with: .dnf) { machine, site in
             // Oracle Linux has a second kernel with a higher version, which it never boots.
             let kernels = [("kernel-uek-core", 1), ("kernel-uek-core", 2), ("kernel-core", 9)].map {
                 site.make($0, "\($1)", in: "/old", path: "/lib/modules/\($1)-1.noarch/vmlinuz")
@@ -81,7 +81,7 @@ struct RebootPlaybookTests {
     }
 
     @Test func `what would keep a machine from coming back is named`() async throws {
-        try await PracticeMachine.run("kernel-reboot", inputs: ["FORCE": "yes"]) { machine in
+        try await DisposableMachine.run("kernel-reboot", inputs: ["FORCE": "yes"]) { machine in
             try await machine.standIn(#"test ! -e "/units/$4" || cat "/units/$4""#, for: "systemctl")
             try await machine.command(
                 """

@@ -10,16 +10,16 @@ import Testing
 
 @Suite struct RebootTests {
     /// A step with a reboot, and what comes of it. The boot id is `old` at first.
-    struct Story: Sendable, CustomTestStringConvertible {
+    struct RebootScenario: Sendable, CustomTestStringConvertible {
         let testDescription: String
         /// What is otherwise than usual.
-        var given: @Sendable (TestNode, inout PlaybookStep) throws -> Void = { _, _ in }
+        var given: @Sendable (SSHTestNode, inout PlaybookStep) throws -> Void = { _, _ in }
         /// The boot id from which a reboot was announced before.
         var rebootedFrom: String?
         /// False where the run is stopping, or the node was skipped.
         var mayRetry = true
         /// What happens on the machine during a wait, by its number.
-        var during: [Int: @Sendable (TestNode) throws -> Void] = [:]
+        var during: [Int: @Sendable (SSHTestNode) throws -> Void] = [:]
         /// Scripts, the announcement with its boot id, and the reboot command, in their order.
         var trace: String
         /// In seconds, within a limit of 61.
@@ -27,13 +27,13 @@ import Testing
         var report = StepReport(name: "s", outcome: .done)
     }
 
-    private static let boot: @Sendable (TestNode) throws -> Void = { try $0.write("new", to: "boot") }
-    private static let letIn: @Sendable (TestNode) throws -> Void = { try $0.write($0.text("keys"), to: "user.pub") }
+    private static let boot: @Sendable (SSHTestNode) throws -> Void = { try $0.write("new", to: "boot") }
+    private static let letIn: @Sendable (SSHTestNode) throws -> Void = { try $0.write($0.text("keys"), to: "user.pub") }
     private static let forbidden =
         "echo 'Call to Reboot failed: Operation denied due to active block inhibitor' >&2; exit 1"
 
     /// The usual reboot command, with the machine's own `systemctl`, and what systemd-inhibit(1) lists.
-    private static func systemd(_ node: TestNode, says answer: String) throws {
+    private static func systemd(_ node: SSHTestNode, says answer: String) throws {
         try node.install(answer, as: "systemctl")
         try node.install("echo 'apt   0 root 9 apt-get shutdown Packages are installed block'", as: "systemd-inhibit")
         try node.install("echo forced >>~/trace", as: "reboot")
@@ -49,39 +49,39 @@ import Testing
         "apt 0 root 9 apt-get shutdown Packages are installed block\n"
     )
 
-    private static let stories: [Story] = [
-        Story(
+    private static let stories: [RebootScenario] = [
+        RebootScenario(
             testDescription: "it is announced, told, and verified with its new boot id",
             trace: "run old told verify"
         ),
-        Story(
+        RebootScenario(
             testDescription: "the machine is asked every three seconds until its boot id is another",
             given: { node, _ in node.options.rebootCommand = "true" },
             during: [3: boot],
             trace: "run old verify",
             waits: [3, 3, 3]
         ),
-        Story(
+        RebootScenario(
             testDescription: "a machine that keeps its boot id has not come back in time",
             given: { node, _ in node.options.rebootCommand = "true" },
             trace: "run old",
             waits: Array(repeating: 3, count: 20) + [1],
             report: failed("did not come back within 1m1s")
         ),
-        Story(
+        RebootScenario(
             testDescription: "broken connections and refused logins are part of it",
             given: { node, _ in node.options.rebootCommand = "rm ~/boot; mv ~/user.pub ~/keys\n\(cutConnection)" },
             during: [2: letIn, 4: boot],
             trace: "run old verify",
             waits: [3, 3, 3, 3]
         ),
-        Story(
+        RebootScenario(
             testDescription: "a machine that rebooted while nobody looked is only verified",
             given: { _, step in step.check = "true" },
             rebootedFrom: "older",
             trace: "verify"
         ),
-        Story(
+        RebootScenario(
             testDescription: "a machine that is down when a run resumes is waited for",
             given: { node, _ in
                 try node.write(node.text("user.pub"), to: "keys")
@@ -92,25 +92,25 @@ import Testing
             trace: "verify",
             waits: [3, 3]
         ),
-        Story(
+        RebootScenario(
             testDescription: "one that was announced and never happened is done, and the script not run again",
             given: { _, step in step.check = "true" },
             rebootedFrom: "old",
             trace: "old told verify"
         ),
-        Story(
+        RebootScenario(
             testDescription: "a step that is already done reboots nothing",
             given: { _, step in step.check = "true" },
             trace: "",
             report: StepReport(name: "s", outcome: .alreadyDone)
         ),
-        Story(
+        RebootScenario(
             testDescription: "a boot id from before means nothing to a step without a reboot",
             given: { _, step in step.reboot = false },
             rebootedFrom: "old",
             trace: "run verify"
         ),
-        Story(
+        RebootScenario(
             testDescription: "a failed verify is tried again without another reboot",
             given: { _, step in (step.verify, step.retries) = ("echo verify >>~/trace; test $(wc -l <~/trace) = 5", 3)
             },
@@ -118,41 +118,41 @@ import Testing
             waits: [2],
             report: StepReport(name: "s", outcome: .done, attempts: 2)
         ),
-        Story(
+        RebootScenario(
             testDescription: "a reboot command that fails is not waited for",
             given: { node, _ in node.options.rebootCommand = "echo a password is required >&2; exit 1" },
             trace: "run old",
             report: failed("reboot: exit status 1", "a password is required\n")
         ),
-        Story(
+        RebootScenario(
             testDescription: "it waits until the package manager on the machine has ended",
             given: { node, _ in try systemd(node, says: forbidden) },
             during: [2: { try $0.install("echo told >>~/trace; echo new >~/boot", as: "systemctl") }],
             trace: "run old told verify",
             waits: [10, 10]
         ),
-        Story(
+        RebootScenario(
             testDescription: "whoever forbids it to the end is named, and it is not forced",
             given: { node, _ in try systemd(node, says: forbidden) },
             trace: "run old",
             waits: Array(repeating: 10, count: 6) + [1],
             report: refused
         ),
-        Story(
+        RebootScenario(
             testDescription: "a run that does not want the node any more waits for nobody who forbids it",
             given: { node, _ in try systemd(node, says: forbidden) },
             mayRetry: false,
             trace: "run old",
             report: refused
         ),
-        Story(
+        RebootScenario(
             testDescription: "a machine whose systemd does not answer is told by the command reboot",
             given: { node, _ in try systemd(node, says: "echo 'Failed to connect to bus' >&2; exit 1") },
             during: [1: boot],
             trace: "run old forced verify",
             waits: [3]
         ),
-        Story(
+        RebootScenario(
             testDescription: "a machine without a boot id is not rebooted",
             given: { node, _ in node.options.bootIDFile = "/no/boot" },
             trace: "run",
@@ -167,13 +167,13 @@ import Testing
         reboot: true
     )
 
-    @Test(arguments: stories) func `a reboot goes as its story says`(story: Story) async throws {
-        try await TestNode.run { node in
+    @Test(arguments: stories) func `a reboot goes as its story says`(story: RebootScenario) async throws {
+        try await SSHTestNode.run { node in
             var step = Self.step
             try node.write("", to: "trace")
             try story.given(node, &step)
-            let time = LeapTime { try story.during[$0]?(node) }
-            let pass = StepPass(
+            let time = AutoAdvancingClock { try story.during[$0]?(node) }
+            let pass = StepGuard(
                 rebooting: { try node.write(node.text("trace") + "\($0)\n", to: "trace") },
                 mayRetry: { story.mayRetry }
             )
@@ -194,12 +194,12 @@ import Testing
         async throws
     {
         struct JournalFull: Error {}
-        try await TestNode.run { node async throws in
-            let pass = StepPass(rebooting: { _ in throw JournalFull() })
+        try await SSHTestNode.run { node async throws in
+            let pass = StepGuard(rebooting: { _ in throw JournalFull() })
             await #expect(throws: JournalFull.self) { try await node.perform(Self.step, pass: pass) }
             #expect(try node.text("boot") == "old\n")
             node.options.hostKeys = .strict(KnownHosts(text: "* \(try node.host.publicKey("stranger"))"))
-            let time = LeapTime()
+            let time = AutoAdvancingClock()
             let error = await #expect(throws: SSHError.self) {
                 try await node.perform(Self.step, time: time, rebootedFrom: "old")
             }

@@ -5,28 +5,28 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct RuntimeUpgradeTests {
-    private static let managers = PackageManager.allCases.prefix(Thoroughness.cases(2, of: 3))
+    private static let managers = PackageManager.allCases.prefix(TestThoroughness.cases(2, of: 3))
 
     @Test(arguments: managers)
     func `docker: both packages get the version that is asked for, and keep their hold and their configuration`(
         manager: PackageManager
     ) async throws {
         let inputs = ["VERSION": "28.5.2-1", "PACKAGES": "engine settings"]
-        try await PackageSite.run("docker-upgrade", with: manager, inputs: inputs) { machine, site in
+        try await PackageScripts.run("docker-upgrade", with: manager, inputs: inputs) { machine, site in
             let packages = [("27.1.1", "/old"), ("28.5.2", "/source"), ("29.0.0", "/source")].map {
                 site.make("engine", $0, in: $1) + site.make("settings", $0, in: $1, path: "/etc/engine.conf")
             }
             try await machine.standIn("test ! -e /fail/docker", for: "docker")
             try await machine.command(
                 packages.joined() + site.install("/old") + site.hold("engine") + site.publish + site.interrupt
-                    + PackageSite.unit(starting: "/usr/bin/engine") + "echo mine >/etc/engine.conf; mv /source /gone"
+                    + PackageScripts.unit(starting: "/usr/bin/engine") + "echo mine >/etc/engine.conf; mv /source /gone"
             )
             #expect(try await machine.preflight().sortedCodes == [site.interruptedCode, "source-unreachable"])
             try await machine.command(site.finish + "mv /gone /source")
             #expect(try await machine.preflight(["VERSION": "28.9-1"]).sortedCodes == ["package-not-offered"])
-            #expect(try await machine.preflight() == PreflightResult())
+            #expect(try await machine.preflight() == PlaybookPreflightResult())
 
             #expect(try await machine.prepare().lines == ["fetch Docker: done"])
             let reports = try await machine.perform()
@@ -54,9 +54,9 @@ struct RuntimeUpgradeTests {
         _ version: String,
         _ manager: PackageManager,
         field: String = "",
-        _ body: (PracticeMachine, PackageSite) async throws -> Void
+        _ body: (DisposableMachine, PackageScripts) async throws -> Void
     ) async throws {
-        try await PackageSite.run("containerd-upgrade", with: manager) { machine, site in
+        try await PackageScripts.run("containerd-upgrade", with: manager) { machine, site in
             func package(_ version: String, in folder: String, field: String) -> String {
                 let program = Self.containerd(version)
                 return site.make(
@@ -72,7 +72,7 @@ struct RuntimeUpgradeTests {
             try await machine.command(
                 package("1.7.27", in: "/old", field: "") + package(version, in: "/new", field: field)
                     + site.make("runc", "1", in: "/old") + site.install("/old") + site.hold("containerd.io")
-                    + PackageSite.unit(starting: "/usr/bin/containerd")
+                    + PackageScripts.unit(starting: "/usr/bin/containerd")
                     + "mv /new/* ~/package; mkdir -p /etc/containerd; echo mine >/etc/containerd/config.toml"
             )
             try await body(machine, site)
@@ -114,7 +114,7 @@ struct RuntimeUpgradeTests {
     {
         try await withContainerd("1.7.28", .apt, field: "Conflicts: runc") { machine, _ in
             #expect(try await machine.preflight(["VERSION": "1.7.29-1"]).sortedCodes == ["package-misnamed"])
-            try await machine.command(PackageSite.unit(starting: "/usr/local/bin/containerd"))
+            try await machine.command(PackageScripts.unit(starting: "/usr/local/bin/containerd"))
             #expect(try await machine.preflight().sortedCodes == ["other-program/containerd", "package-removal"])
         }
     }

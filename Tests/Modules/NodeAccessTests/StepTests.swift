@@ -11,7 +11,7 @@ import Testing
 
 @Suite struct StepTests {
     @Test func `check, run and verify come in this order, and a check that holds is all`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let step = PlaybookStep(
                 name: "s",
                 check: "echo check >>~/order; grep -q run ~/order",
@@ -42,7 +42,7 @@ import Testing
     ]
 
     @Test func `a failure is one line, and the output is kept`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let shell = node.shell()
             for (step, line, output) in Self.failures {
                 let report = try await shell.perform(step, on: node.target)
@@ -56,7 +56,7 @@ import Testing
     }
 
     @Test func `a failed step is tried again after growing pauses, without its check and its undo`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let step = PlaybookStep(
                 name: "s",
                 check: "echo check >>~/trace; false",
@@ -65,7 +65,7 @@ import Testing
                 undo: "echo undo >>~/trace",
                 retries: 5
             )
-            let time = LeapTime()
+            let time = AutoAdvancingClock()
             let report = try await node.perform(step, time: time)
             #expect(report == StepReport(name: "s", outcome: .done, attempts: 3, output: "try 3\n"))
             #expect(time.waits == [.seconds(2), .seconds(4)])
@@ -81,8 +81,10 @@ import Testing
     ])
     func `attempts end with the step's retries, and then it is undone once`(undo: String?, failure: String) async throws
     {
-        try await TestNode.run { node in
-            let (time, step) = (LeapTime(), PlaybookStep(name: "s", run: "echo run; false", undo: undo, retries: 2))
+        try await SSHTestNode.run { node in
+            let (time, step) = (
+                AutoAdvancingClock(), PlaybookStep(name: "s", run: "echo run; false", undo: undo, retries: 2)
+            )
             let report = try await node.perform(step, time: time)
             #expect(report.outcome == .failed && report.failure == failure && report.attempts == 3)
             #expect(report.output == (undo == nil ? "run\n" : "run\nundo\n") && time.waits.count == 2)
@@ -93,7 +95,7 @@ import Testing
     @Test func `notices are passed on once though the output is cut, and each retry is told with its reason`()
         async throws
     {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let step = PlaybookStep(
                 name: "s",
                 check: "echo 'evenkeel-notice: from check'; false",
@@ -103,7 +105,7 @@ import Testing
                 retries: 2
             )
             let told = Mutex<[String]>([])
-            let pass = StepPass(tell: { activity in
+            let pass = StepGuard(tell: { activity in
                 switch activity {
                 case .notice(let step, let text): told.withLock { $0.append("\(step): \(text)") }
                 case .retry(let step, let attempt, let attempts, let reason):
@@ -131,7 +133,7 @@ import Testing
     ]
 
     @Test func `names, versions and inputs arrive byte for byte, and nothing else runs`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let shell = node.shell()
             let script = #"printf '<%s>' "$NODE" "$FROM_VERSION" "$TARGET_VERSION" "$RUN_ID" "$INPUT" >~/seen; cat"#
             for text in Self.hostile {
@@ -157,7 +159,7 @@ import Testing
 
     @Test func `secrets show in no report, no process list and no log, and long output keeps its end`() async throws {
         let secret = "correct horse $(battery) 'staple'"
-        try await TestNode.run(["LogLevel DEBUG3"]) { node in
+        try await SSHTestNode.run(["LogLevel DEBUG3"]) { node in
             (node.options.secrets, node.options.sudoPassword) = ([secret, "wolves'x!"], "hunter2 hunter2")
             var step = PlaybookStep(
                 name: "s",
@@ -167,11 +169,13 @@ import Testing
                 retries: 1
             )
             let running = try await node.perform(step, ["TOKEN": secret])
-            step.uploads = [PlaybookUpload(file: "no/such/${TOKEN}", target: PlaybookText(node.path("never")))]
+            step.uploads = [PlaybookUpload(file: "no/such/${TOKEN}", target: PlaybookPathTemplate(node.path("never")))]
             let uploading = try await node.perform(step, ["TOKEN": secret])
             #expect(running.outcome == .failed && uploading.outcome == .failed && running.output.contains("•••"))
             let long = try await node.perform(.init(name: "s", run: "seq 1 100000; echo is=$A"), ["A": "wolves'x!"])
-            #expect(long.output.utf8.count == OutputTail.limit && long.output.hasSuffix("99999\n100000\nis=•••\n"))
+            #expect(
+                long.output.utf8.count == ScriptOutputTail.limit && long.output.hasSuffix("99999\n100000\nis=•••\n")
+            )
             let everything = try "\([running, uploading])" + node.text("list") + node.text("log")
             for part in ["horse", "hunter2"] { #expect(!everything.contains(part), "\(part)") }
         }
@@ -182,7 +186,7 @@ import Testing
     @Test func `sudo gets its password on standard input, asked for or not, and a wrong one fails the step`()
         async throws
     {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let step = PlaybookStep(name: "s", run: #"echo "$BECOME $VALUE"; cat; echo end"#)
             for password in [nil, "hunter2", "it's $(x) \"q\" \\ é"] {
                 try node.useSudo(wanting: password, given: password ?? "hunter2")

@@ -4,7 +4,7 @@ import Testing
 @testable import NodeAccess
 
 /// An upgrade with a way back, on a machine whose apt and dpkg are real and whose cluster programs stand in.
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct TwoStepUpgradeTests {
     /// Makes the API server's manifest of what the cluster's settings say, as kubeadm does. The new version also
     /// removes flags of the kubelet.
@@ -14,7 +14,7 @@ struct TwoStepUpgradeTests {
         if test "$1" = config || test "$1" = certs; then exit 0; fi
         echo "kubeadm $*" >>/var/log/calls
         test ! -e "/fail/kubeadm-$2" || { echo "kubeadm: told to fail" >&2; exit 1; }
-        test \(version) = 1.35.4 || echo 'KUBELET_KUBEADM_ARGS=""' >\(KubeadmNode.flags)
+        test \(version) = 1.35.4 || echo 'KUBELET_KUBEADM_ARGS=""' >\(FakeKubeadmNode.flags)
         {
           sed -n 's/^    value: "\\(1[.][0-9]*\\)"$/    - --emulated-version=\\1/p' /var/lib/settings | head -n 1
           echo "    image: registry.k8s.io/kube-apiserver:v\(version)"
@@ -45,14 +45,14 @@ struct TwoStepUpgradeTests {
         """
 
     private func withNode(
-        as role: PlaybookRole = .firstControlPlane,
-        _ body: (PracticeMachine) async throws -> Void
+        as role: PlaybookNodeRole = .firstControlPlane,
+        _ body: (DisposableMachine) async throws -> Void
     ) async throws {
-        try await PracticeMachine.run("kubeadm-upgrade-two-step", as: role, inputs: ["SNAPSHOT_DIR": "none"]) {
+        try await DisposableMachine.run("kubeadm-upgrade-two-step", as: role, inputs: ["SNAPSHOT_DIR": "none"]) {
             machine in
-            try await KubeadmNode.install(
+            try await FakeKubeadmNode.install(
                 on: machine,
-                old: KubeadmNode.packages,
+                old: FakeKubeadmNode.packages,
                 kubeadm: Self.kubeadm,
                 kubectl: { _ in Self.kubectl }
             )
@@ -62,7 +62,7 @@ struct TwoStepUpgradeTests {
         }
     }
 
-    private func server(_ machine: PracticeMachine) async throws -> String {
+    private func server(_ machine: DisposableMachine) async throws -> String {
         try await machine.command("cat /etc/kubernetes/manifests/kube-apiserver.yaml; kubelet --version")
     }
 
@@ -78,7 +78,7 @@ struct TwoStepUpgradeTests {
                 #expect(try await server(machine) == state, "\(name)")
             }
             try await machine.command("apt-mark hold kubeadm")
-            let kept = "cat \(KubeadmNode.flags); apt-mark showhold"
+            let kept = "cat \(FakeKubeadmNode.flags); apt-mark showhold"
             let before = try await machine.command(kept)
             try await step("trial", to: Self.trial)
             #expect(try await machine.command(kept) == before)
@@ -98,9 +98,9 @@ struct TwoStepUpgradeTests {
         }
     }
 
-    @Test(arguments: [PlaybookRole.firstControlPlane, .controlPlane])
+    @Test(arguments: [PlaybookNodeRole.firstControlPlane, .controlPlane])
     func `a normal upgrade removes an emulation that was left in the settings, and says so`(
-        role: PlaybookRole
+        role: PlaybookNodeRole
     ) async throws {
         try await withNode(as: role) { machine in
             try await machine.command(
@@ -156,8 +156,8 @@ struct TwoStepUpgradeTests {
     }
 }
 
-extension PracticeMachine {
-    fileprivate func at(_ step: String) -> PracticeMachine {
+extension DisposableMachine {
+    fileprivate func at(_ step: String) -> DisposableMachine {
         var machine = self
         (machine.environment.upgradeStep, machine.environment.fromVersion) = (step, "v1.35.4")
         machine.environment.targetVersion = step == "back" ? "v1.35.4" : "v1.36.2"

@@ -4,11 +4,11 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: PracticeMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
 struct UpdatePlaybookTests {
     /// A machine with a changed configuration file and a package on hold, and in the folder an update for each package,
     /// a new kernel, and a package that the machine does not have.
-    private func prepareUpdates(on machine: PracticeMachine, _ site: PackageSite, in folder: String) async throws {
+    private func prepareUpdates(on machine: DisposableMachine, _ site: PackageScripts, in folder: String) async throws {
         let versions = [(1, "/old"), (2, folder)].map { number, folder in
             site.make("one", "\(number)", in: folder, path: "/etc/one.conf")
                 + site.make("held", "\(number)", in: folder) + site.makeKernel(number, in: folder)
@@ -19,7 +19,7 @@ struct UpdatePlaybookTests {
         )
     }
 
-    private func expectUpdated(_ machine: PracticeMachine, _ site: PackageSite) async throws {
+    private func expectUpdated(_ machine: DisposableMachine, _ site: PackageScripts) async throws {
         let reports = try await machine.perform()
         #expect(reports.lines == ["install updates: done", "reboot: done"], "\(reports.trouble ?? "")")
         let notice =
@@ -38,7 +38,7 @@ struct UpdatePlaybookTests {
         name: String,
         manager: PackageManager
     ) async throws {
-        try await PackageSite.run(name, with: manager) { machine, site in
+        try await PackageScripts.run(name, with: manager) { machine, site in
             try await prepareUpdates(on: machine, site, in: "/source")
             try await machine.command(site.publish + site.interrupt + "mv /source /gone")
             let found = try await machine.preflight()
@@ -47,7 +47,7 @@ struct UpdatePlaybookTests {
             try await machine.command(site.finish + "mv /gone /source; rm -f /var/cache/apt/*.bin")
             let lists = "find /var/lib/apt /var/cache/apt /var/cache/dnf /var/cache/zypp /var/tmp -type f 2>&1 | sort"
             let before = try await machine.command(lists)
-            #expect(try await machine.preflight() == PreflightResult())
+            #expect(try await machine.preflight() == PlaybookPreflightResult())
             #expect(try await machine.command(lists) == before, "a check changes nothing")
 
             #expect(try await machine.prepare().lines == ["fetch updates: done"])
@@ -61,7 +61,7 @@ struct UpdatePlaybookTests {
     func `service-reboot installs a kernel from a folder that it sends, asks no source, and leaves the kubelet alone`(
         manager: PackageManager
     ) async throws {
-        try await PackageSite.run("service-reboot", with: manager) { machine, site in
+        try await PackageScripts.run("service-reboot", with: manager) { machine, site in
             let folder = machine.node.path("updates")
             machine.inputs["PACKAGES"] = folder
             try await machine.command(
@@ -84,7 +84,9 @@ struct UpdatePlaybookTests {
     @Test func `service-reboot installs a kernel that is alone in the folder, but no other kind and no older one`()
         async throws
     {
-        try await PackageSite.run("service-reboot", with: .apt, inputs: ["PACKAGE_DIR": "/source"]) { machine, site in
+        try await PackageScripts.run("service-reboot", with: .apt, inputs: ["PACKAGE_DIR": "/source"]) {
+            machine,
+            site in
             let kernels = [
                 "6.1.0-10-lab": "/old", "6.1.0-9-lab": "/source", "6.1.0-11-lab": "/source", "6.1.0-12-rt": "/source",
             ]
@@ -98,7 +100,9 @@ struct UpdatePlaybookTests {
     }
 
     @Test func `a step finishes the dpkg that an earlier attempt has left, and sets the holds again`() async throws {
-        try await PackageSite.run("service-reboot", with: .apt, inputs: ["PACKAGE_DIR": "/source"]) { machine, site in
+        try await PackageScripts.run("service-reboot", with: .apt, inputs: ["PACKAGE_DIR": "/source"]) {
+            machine,
+            site in
             try await prepareUpdates(on: machine, site, in: "/source")
             try await machine.command(
                 "mkdir -p /var/lib/evenkeel; apt-mark showhold >/var/lib/evenkeel/holds; apt-mark unhold held\n"
@@ -110,7 +114,7 @@ struct UpdatePlaybookTests {
     }
 
     @Test func `needed never says no because it could not look`() async throws {
-        try await PackageSite.run("os-patch", with: .apt) { machine, site in
+        try await PackageScripts.run("os-patch", with: .apt) { machine, site in
             func expectUnknown(_ words: String) async throws {
                 let answer = try await machine.needs()
                 #expect(answer.outcome == .failed && answer.output.contains(words), "\(words): \(answer)")
@@ -142,7 +146,7 @@ struct UpdatePlaybookTests {
     @Test func `a lock of apt is awaited as long as LOCK_WAIT says, and is an obstacle only if it lasts longer`()
         async throws
     {
-        try await PackageSite.run("os-patch", with: .apt) { machine, site in
+        try await PackageScripts.run("os-patch", with: .apt) { machine, site in
             try await prepareUpdates(on: machine, site, in: "/source")
             // fcntl(2) with F_SETLK, as apt does it. Whoever waits ends the holder.
             let hold = """
@@ -156,7 +160,7 @@ struct UpdatePlaybookTests {
             try await machine.standIn("echo waits >>/var/log/calls; kill $(cat /run/holder) || :", for: "sleep")
             try await machine.command(site.publish + hold)
             #expect(try await machine.preflight(["LOCK_WAIT": "0"]).sortedCodes == ["needed", "package-manager-busy"])
-            #expect(try await machine.preflight() == PreflightResult())
+            #expect(try await machine.preflight() == PlaybookPreflightResult())
             #expect(try await machine.calls().first == "waits")
             try await machine.command(hold)
             #expect(try await machine.prepare().lines == ["fetch updates: done"])
@@ -165,7 +169,7 @@ struct UpdatePlaybookTests {
     }
 
     @Test func `Amazon Linux has to be told its release`() async throws {
-        try await PackageSite.run("os-patch-rpm", with: .dnf) { machine, site in
+        try await PackageScripts.run("os-patch-rpm", with: .dnf) { machine, site in
             try await machine.command(
                 site.make("one", "1", in: "/source") + site.install("/source") + site.publish
                     + "rm /etc/dnf/vars/releasever; echo 'PRETTY_NAME=\"Amazon Linux 2023.9\"' >/etc/os-release"

@@ -8,16 +8,21 @@ import Testing
 
 @Suite struct UploadTests {
     private func step(bringing file: String, to target: String, sha256: String? = nil) -> PlaybookStep {
-        let upload = PlaybookUpload(file: PlaybookText(file), target: PlaybookText(target), sha256: sha256, mode: 0o750)
+        let upload = PlaybookUpload(
+            file: PlaybookPathTemplate(file),
+            target: PlaybookPathTemplate(target),
+            sha256: sha256,
+            mode: 0o750
+        )
         return PlaybookStep(name: "s", uploads: [upload], run: "touch ~/ran")
     }
 
     @Test func `files come before the run, with their paths filled in`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             try node.write("content\n", to: "it's $(x).deb")
             let uploads = [
                 PlaybookUpload(file: "${NAME}.deb", target: "${DIR}/new/${NAME}", mode: 0o700),
-                PlaybookUpload(file: PlaybookText(node.path("user.pub")), target: "${DIR}/key"),
+                PlaybookUpload(file: PlaybookPathTemplate(node.path("user.pub")), target: "${DIR}/key"),
             ]
             let script = #"test -x "$DIR/new/$NAME"; cat "$DIR/new/$NAME"; touch ~/done"#
             let step = PlaybookStep(name: "s", check: "test -e ~/done", uploads: uploads, run: script)
@@ -31,7 +36,7 @@ import Testing
     }
 
     @Test func `a file that cannot be put there fails the step in one line`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let cases = [
                 (step(bringing: "missing", to: node.path("x")), "cannot be read (No such file or directory)"),
                 (step(bringing: "boot", to: "${NONE}"), "upload: `` is no absolute path of a file"),
@@ -52,7 +57,7 @@ import Testing
     }
 
     @Test func `files are staged before anything runs, and found there later`() async throws {
-        try await TestNode.run(["ForceCommand cd; eval \"$SSH_ORIGINAL_COMMAND\""]) { node in
+        try await SSHTestNode.run(["ForceCommand cd; eval \"$SSH_ORIGINAL_COMMAND\""]) { node in
             try node.write("content", to: "file")
             let (shell, good) = (node.shell(), step(bringing: "file", to: node.path("dir/file")))
             let first = try await shell.stage([good], on: node.target, variables: [:])
@@ -72,7 +77,7 @@ import Testing
     }
 
     @Test func `an upload goes on after its connection was cut, again and again`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             let content = (100_000..<300_000).map { String($0) }.joined()
             try node.write(content, to: "file")
             let head = """
@@ -88,7 +93,7 @@ import Testing
     }
 
     @Test func `where the user may not write, root puts the file in its place`() async throws {
-        try await TestNode.run { node in
+        try await SSHTestNode.run { node in
             try node.useSudo(wanting: "hunter2", given: "hunter2")
             let target = node.path("it's/there")
             for _ in 0..<2 { #expect(try await node.perform(step(bringing: "boot", to: target)).failure == nil) }

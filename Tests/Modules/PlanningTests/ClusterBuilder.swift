@@ -8,7 +8,7 @@ struct ClusterBuilder {
     var budgets: [DisruptionBudget] = []
     var volumes: [Volume] = []
     var volumeLimits: [String: [String: Int]] = [:]
-    var devices = Devices()
+    var devices = DeviceInventory()
     var namespaces: [String: Labels] = [:]
     var leaders: Set<String> = []
     var missingKinds: Set<Cluster.ObjectKind> = []

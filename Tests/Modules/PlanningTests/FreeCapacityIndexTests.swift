@@ -5,7 +5,7 @@ import Testing
 @testable import Planning
 
 /// What the index finds is what looking at all nodes finds.
-struct RoomIndexTests {
+struct FreeCapacityIndexTests {
     @Test(arguments: [129, 256, 257, 1000, 4097])
     func `the first node with enough room is found, whatever came and went`(nodes: Int) {
         var random = SplitMix(seed: UInt64(nodes))
@@ -15,7 +15,7 @@ struct RoomIndexTests {
             let devices = ["example.com/gpu": amount(2)]
             return Resources(cpu: amount(9), memory: amount(9), ephemeralStorage: 0, pods: amount(5), extended: devices)
         }
-        var free = AmountTable((0..<nodes).map { _ in amounts() }, names: names)
+        var free = ResourceTable((0..<nodes).map { _ in amounts() }, names: names)
         var isIn = Array(repeating: false, count: nodes)
         var index = FreeCapacityIndex(nodes: nodes, width: names.count)
         #expect(index.isUsed)
@@ -26,13 +26,13 @@ struct RoomIndexTests {
                 index.remove(node)
                 isIn[node] = false
             case 1:
-                free.add(AmountTable([amounts()], names: names), 0, to: node)
+                free.add(ResourceTable([amounts()], names: names), 0, to: node)
                 fallthrough
             default:
                 index.set(node, free)
                 isIn[node] = true
             }
-            let wanted = AmountTable([amounts()], names: names)
+            let wanted = ResourceTable([amounts()], names: names)
             let start = Int.random(in: 0...nodes, using: &random)
             let expected = (start..<nodes).first { isIn[$0] && free.covers(wanted, 0, at: $0) }
             #expect(index.first(from: start, having: index.wish(wanted, 0)) == expected)

@@ -8,7 +8,7 @@ import Testing
     private static let web = shop("web-1")
 
     private static let sample = Plan(
-        campaign: Campaign(
+        campaign: PlanRequest(
             purpose: .upgrade(to: v(36, 2)),
             selector: LabelSelector(
                 matchLabels: ["pool": "gpu"],
@@ -17,7 +17,7 @@ import Testing
             nodeNames: ["w-1", "w-2"],
             stops: [v(35, 6)]
         ),
-        policy: Policy(maxOut: .percent(10), oneZoneAtATime: true, defaultBudget: .count(2)),
+        policy: MaintenancePolicy(maxOut: .percent(10), oneZoneAtATime: true, defaultBudget: .count(2)),
         playbook: AttachedPlaybook(file: "upgrade.yaml", text: "steps:\n- run: true\n", inputs: ["a": "b"]),
         createdAt: Instant(milliseconds: 1_764_000_000_123),
         waves: [
@@ -25,8 +25,8 @@ import Testing
                 number: 1,
                 rounds: 2,
                 nodes: ["w-1"],
-                moves: [Move(pod: web, from: "w-1", to: "w-2")],
-                budgets: [BudgetUse(budget: "shop/web", evictions: 1, allowed: 1, isDefault: false)],
+                moves: [PlannedMove(pod: web, from: "w-1", to: "w-2")],
+                budgets: [WaveDisruptionBudgetUsage(budget: "shop/web", evictions: 1, allowed: 1, isDefault: false)],
                 reason: "1 of 1 allowed out"
             )
         ],
@@ -42,25 +42,25 @@ import Testing
             ),
             Finding(rule: .nothingToDo, severity: .note, message: "nothing", fix: "nothing"),
         ],
-        bounds: Bounds(waves: 1, rounds: 1, evictions: 1)
+        bounds: PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 1)
     )
 
-    private static let plainest = Plan([], Campaign(purpose: .service), Policy(defaultBudget: nil))
+    private static let plainest = Plan([], PlanRequest(purpose: .service), MaintenancePolicy(defaultBudget: nil))
 
     /// Every key that a plan file may have.
     private static let fullest = Plan(
-        campaign: Campaign(purpose: .replace(node: "w-1", with: "w-9"), skippedNodes: ["w-7", "w-8"]),
-        policy: Policy(
+        campaign: PlanRequest(purpose: .replace(node: "w-1", with: "w-9"), skippedNodes: ["w-7", "w-8"]),
+        policy: MaintenancePolicy(
             maxOut: .count(3),
             perZone: .percent(50),
             pools: [
-                PoolLimit(selector: LabelSelector(matchLabels: ["pool": "gpu"]), maxOut: .count(1)),
-                PoolLimit(
+                NodePoolMaxUnavailable(selector: LabelSelector(matchLabels: ["pool": "gpu"]), maxOut: .count(1)),
+                NodePoolMaxUnavailable(
                     selector: LabelSelector(matchExpressions: [.init(key: "pool", operator: .notIn, values: ["gpu"])]),
                     maxOut: .percent(20)
                 ),
             ],
-            canary: Canary(nodes: 1, soak: .seconds(300)),
+            canary: CanaryPolicy(nodes: 1, soak: .seconds(300)),
             jobs: .wait(upTo: .seconds(1800)),
             steering: false,
             waivers: [
@@ -78,7 +78,7 @@ import Testing
             Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [], version: v(29), isCanary: true)
         ],
         findings: [],
-        bounds: Bounds(waves: 1, rounds: 1, evictions: 0),
+        bounds: PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 0),
         estimate: TimeEstimate(low: 90.5, high: 900)
     )
 

@@ -7,7 +7,7 @@ import Testing
 /// Compares with the fewest waves that trying everything finds, on clusters small enough for that.
 @Suite struct PlannerBruteForceTests {
     /// Nodes of equal size, pods of some cores each, workloads of which some may be down at once.
-    private struct Puzzle {
+    private struct SmallCluster {
         var nodes = 4
         var maxOut = 2
         var capacity = 4
@@ -120,8 +120,8 @@ import Testing
     @Test func `waves are the fewest on nearly all small clusters, and never more than one over`() {
         var same = 0
         var total = 0
-        for seed in 1...UInt64(Thoroughness.cases(8, of: 60)) {
-            let puzzle = Puzzle(seed: seed)
+        for seed in 1...UInt64(TestThoroughness.cases(8, of: 60)) {
+            let puzzle = SmallCluster(seed: seed)
             let plan = plan(puzzle.cluster, maxOut: puzzle.maxOut, effort: 40)
             guard let fewest = puzzle.fewestWaves(inMoreRounds: false) else {
                 #expect(!plan.obstacles.isEmpty, "seed \(seed)")
@@ -133,7 +133,7 @@ import Testing
             #expect(plan.totals.waves <= fewest + 1, "seed \(seed)")
             if plan.totals.waves <= fewest { same += 1 }
         }
-        #expect(total > Thoroughness.cases(4, of: 40))
+        #expect(total > TestThoroughness.cases(4, of: 40))
         #expect(same >= total - max(1, total / 10), "\(same) of \(total)")
     }
 }

@@ -268,7 +268,7 @@ import Testing
         let plan = plan(of: 1, nodes: ["w-9"]) { $0.addBudget("stray", app: "nothing", .minAvailable(.count(1))) }
         #expect(plan.finding(.emptyBudget)?.budget == shop("stray"))
         #expect(plan.finding(.nothingToDo)?.severity == .warning)
-        #expect(plan.bounds == Bounds(waves: 0, rounds: 0, evictions: 0))
+        #expect(plan.bounds == PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0))
     }
 
     @Test func `obstacles of all nodes come first, by rule, node and pod`() {
@@ -288,6 +288,6 @@ import Testing
         (5, "memory", "5 bytes of memory"), (1, "pods", "1 pod"), (2, "example.com/gpu", "2 example.com/gpu"),
     ])
     func `amounts read as people write them`(amount: Int64, resource: String, text: String) {
-        #expect(AmountText.text(amount, of: resource) == text)
+        #expect(ResourceQuantityFormatter.text(amount, of: resource) == text)
     }
 }

@@ -4,8 +4,9 @@ import Testing
 @testable import Planning
 
 @Suite struct PlannerLimitTests {
-    private func plan(_ cluster: Cluster, _ policy: Policy, purpose: Campaign.Purpose = .service) -> Plan {
-        hop(cluster, policy, Campaign(purpose: purpose))
+    private func plan(_ cluster: Cluster, _ policy: MaintenancePolicy, purpose: PlanRequest.PlanKind = .service) -> Plan
+    {
+        hop(cluster, policy, PlanRequest(purpose: purpose))
     }
 
     @Test(arguments: [
@@ -15,7 +16,7 @@ import Testing
         let cluster = Cluster.with(nodes: 4) { builder in
             for number in 1...4 { builder[node: "w-\(number)"].labels[zoneKey] = number < 4 ? "a" : "b" }
         }
-        let plan = plan(cluster, Policy(maxOut: .count(4), perZone: perZone))
+        let plan = plan(cluster, MaintenancePolicy(maxOut: .count(4), perZone: perZone))
         #expect(plan.waves.count == waves)
         #expect(plan.bounds.waves == waves)
         #expect(plan.nodes.count == 4)
@@ -26,14 +27,14 @@ import Testing
         let cluster = Cluster.with(nodes: 6) { builder in
             for node in gpu { builder[node: node].labels["pool"] = "gpu" }
         }
-        let pool = PoolLimit(selector: LabelSelector(matchLabels: ["pool": "gpu"]), maxOut: .percent(50))
-        let plan = plan(cluster, Policy(maxOut: .count(6), pools: [pool]))
+        let pool = NodePoolMaxUnavailable(selector: LabelSelector(matchLabels: ["pool": "gpu"]), maxOut: .percent(50))
+        let plan = plan(cluster, MaintenancePolicy(maxOut: .count(6), pools: [pool]))
         #expect(plan.waves.map { gpu.intersection($0.nodes).count } == [2, 2])
     }
 
     @Test func `the first wave of workers is the canary`() {
         let cluster = Cluster.with(nodes: 5) { $0.addNode("cp-1", isControlPlane: true) }
-        let policy = Policy(maxOut: .count(4), canary: Canary(nodes: 1, soak: .seconds(300)))
+        let policy = MaintenancePolicy(maxOut: .count(4), canary: CanaryPolicy(nodes: 1, soak: .seconds(300)))
         let plan = plan(cluster, policy)
         #expect(plan.waves.map(\.isCanary) == [false, true, false])
         #expect(plan.waves.map(\.nodes.count) == [1, 1, 4])
@@ -44,7 +45,7 @@ import Testing
     @Test func `a leader is the last of the control plane`() {
         var cluster = Cluster.with(nodes: 0) { $0.addControlPlane(version: Version("1.35")) }
         cluster.leaders = ["cp-1"]
-        let plan = plan(cluster, Policy(), purpose: .upgrade(to: v(36)))
+        let plan = plan(cluster, MaintenancePolicy(), purpose: .upgrade(to: v(36)))
         #expect(plan.waves.map(\.nodes) == [["cp-2"], ["cp-3"], ["cp-1"]])
         #expect(plan.waves.map(\.version) == Array(repeating: v(36), count: 3))
     }
@@ -54,7 +55,7 @@ import Testing
             $0.addWorkload("web", on: ["w-1", "w-2"])
             $0[node: "w-1"].ready = false
         }
-        let plan = plan(cluster, Policy(), purpose: .replace(node: "w-1", with: "w-3"))
+        let plan = plan(cluster, MaintenancePolicy(), purpose: .replace(node: "w-1", with: "w-3"))
         #expect(plan.waves.map(\.nodes) == [["w-1"]])
         #expect(plan.obstacles.isEmpty)
         #expect(plan.waves.first?.version == nil)
@@ -66,11 +67,11 @@ import Testing
             for name in ["cp-1", "cp-2", "cp-3", "cp-4"] { builder.addNode(name, isControlPlane: true) }
         }
         for heir in ["cp-4", nil] {
-            let replaced = plan(cluster, Policy(), purpose: .replace(node: "cp-1", with: heir))
+            let replaced = plan(cluster, MaintenancePolicy(), purpose: .replace(node: "cp-1", with: heir))
             #expect(replaced.finding(.controlPlaneQuorum)?.message.contains("etcd continues to count") == true)
         }
-        let drain = Campaign(purpose: .replace(node: "cp-1", with: nil), awaitsUncordon: true)
-        let drained = hop(cluster, Policy(), drain)
+        let drain = PlanRequest(purpose: .replace(node: "cp-1", with: nil), awaitsUncordon: true)
+        let drained = hop(cluster, MaintenancePolicy(), drain)
         #expect(drained.finding(.controlPlaneQuorum) == nil, "it comes back after a drain by hand")
     }
 
@@ -79,7 +80,7 @@ import Testing
     ])
     func `a replacement needs both nodes`(node: String, substitute: String?, rule: Finding.Rule) {
         let cluster = Cluster.with(nodes: 3) { $0[node: "w-2"].ready = false }
-        let plan = plan(cluster, Policy(), purpose: .replace(node: node, with: substitute))
+        let plan = plan(cluster, MaintenancePolicy(), purpose: .replace(node: node, with: substitute))
         #expect(plan.obstacles.map(\.rule) == [rule])
         #expect(plan.waves.isEmpty)
     }
@@ -92,16 +93,16 @@ import Testing
                 if let minAvailable { $0.addBudget("ingress", app: "ingress", .minAvailable(.count(minAvailable))) }
             }
         }
-        let helpers = plan(cluster(minAvailable: nil, port: 0), Policy(maxOut: .count(8)))
+        let helpers = plan(cluster(minAvailable: nil, port: 0), MaintenancePolicy(maxOut: .count(8)))
         #expect(helpers.waves.count == 1, "a helper of its nodes")
         for (minAvailable, most) in [(nil, 1), (1, 2), (2, 1), (3, 1)] as [(Int?, Int)] {
             let cluster = cluster(minAvailable: minAvailable)
-            var plan = plan(cluster, Policy(maxOut: .count(8)))
+            var plan = plan(cluster, MaintenancePolicy(maxOut: .count(8)))
             let ingress: Set = ["w-1", "w-2", "w-3"]
             #expect(plan.waves.map { ingress.intersection($0.nodes).count }.max() == most)
             #expect(plan.nodes.count == 8 && plan.brokenClaims(on: cluster).isEmpty)
             plan.waves = [Wave(number: 1, rounds: 1, nodes: ingress.sorted(), moves: [])]
-            let fault = BrokenClaim.WaveFault.tooManyOfService("DaemonSet shop/ingress", 3, limit: most)
+            let fault = PlanViolation.WaveViolation.tooManyOfService("DaemonSet shop/ingress", 3, limit: most)
             #expect(plan.brokenClaims(on: cluster).contains(.wave(fault, wave: 1)))
             let near = cluster.surroundings(of: ingress)
             #expect(plan.brokenClaims(on: near).contains(.wave(fault, wave: 1)), "also where other pods are left out")

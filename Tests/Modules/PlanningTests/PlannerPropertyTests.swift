@@ -8,7 +8,7 @@ import Testing
 @Suite struct PlannerPropertyTests {
     private func plans(_ seed: Int) -> [(cluster: Cluster, plan: Plan)] {
         (0..<5).map { turn in
-            var random = PlannerRandomCluster(seed: UInt64(seed * 10 + turn))
+            var random = RandomClusterGenerator(seed: UInt64(seed * 10 + turn))
             let made = random.make(serversCarry: turn == 4)
             let cluster = turn < 2 ? made : made.withPartners
             let plan = plan(
@@ -27,7 +27,7 @@ import Testing
         #expect(Set(plan.obstacles.compactMap(\.node) + plan.nodes) == Set(cluster.nodes.map(\.name)), which)
     }
 
-    @Test(arguments: 1...Thoroughness.cases(8, of: 20))
+    @Test(arguments: 1...TestThoroughness.cases(8, of: 20))
     func `a plan holds, has each node once or an obstacle for it, and no total below its bound`(seed: Int) {
         for (turn, (cluster, plan)) in plans(seed).enumerated() {
             let which: Comment = "seed \(seed), turn \(turn)"
@@ -40,7 +40,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 1...Thoroughness.cases(4, of: 20))
+    @Test(arguments: 1...TestThoroughness.cases(4, of: 20))
     func `the same arguments give the same plan, and every waiver that it proposes a sound one`(seed: Int) {
         let again = plans(seed)
         for (turn, (cluster, first)) in plans(seed).enumerated() {

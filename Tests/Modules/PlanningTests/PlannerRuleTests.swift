@@ -6,32 +6,32 @@ import Testing
 
 /// Plans of small clusters with rules between pods, held against trying everything; the argument is a block of seeds.
 @Suite struct PlannerRuleTests {
-    private static let blocks = 0..<Thoroughness.cases(2, of: 40)
+    private static let blocks = 0..<TestThoroughness.cases(2, of: 40)
     private static let seedsInBlock = 55
 
     private func seeds(_ block: Int) -> Range<Int> {
         (block * Self.seedsInBlock + 1)..<((block + 1) * Self.seedsInBlock + 1)
     }
 
-    private func plan(_ puzzle: RulePuzzle, _ cluster: Cluster) -> Plan {
-        hop(cluster, puzzle.policy, Campaign(purpose: .service), effort: 2)
+    private func plan(_ puzzle: RandomRuleCluster, _ cluster: Cluster) -> Plan {
+        hop(cluster, puzzle.policy, PlanRequest(purpose: .service), effort: 2)
     }
 
     @Test(arguments: blocks)
     func `what can leave at all is planned, and every obstacle is real`(block: Int) {
         for seed in seeds(block) {
-            let puzzle = RulePuzzle(seed: UInt64(seed))
+            let puzzle = RandomRuleCluster(seed: UInt64(seed))
             let cluster = puzzle.cluster
             let plan = plan(puzzle, cluster)
             #expect(plan.brokenClaims(on: cluster).isEmpty, "seed \(seed)")
-            #expect(plan.nodes.count == RulePuzzleSolver(puzzle).most, "seed \(seed)")
+            #expect(plan.nodes.count == BruteForceSolver(puzzle).most, "seed \(seed)")
             // A third of them is enough for what takes as many plans again as there are obstacles.
             if seed.isMultiple(of: 3) { expectRealObstacles(of: plan, puzzle, cluster, seed: seed) }
         }
     }
 
     /// A node without its obstacles can leave.
-    private func expectRealObstacles(of plan: Plan, _ puzzle: RulePuzzle, _ cluster: Cluster, seed: Int) {
+    private func expectRealObstacles(of plan: Plan, _ puzzle: RandomRuleCluster, _ cluster: Cluster, seed: Int) {
         for node in Set(plan.obstacles.compactMap(\.node)).sorted() {
             let findings = plan.obstacles.filter { $0.node == node }
             guard let cleared = cleared(cluster, of: findings) else { continue }
@@ -65,7 +65,7 @@ import Testing
             budgets: budgets,
             volumes: volumes,
             volumeLimits: rules.contains(.noRoom) ? [:] : cluster.volumeLimits,
-            devices: rules.contains(.noRoom) ? Devices() : cluster.devices
+            devices: rules.contains(.noRoom) ? DeviceInventory() : cluster.devices
         )
     }
 
@@ -73,7 +73,7 @@ import Testing
         let wanted: Set<Finding.Rule> = [.noRoom, .podAntiAffinity, .podAffinity, .topologySpread, .hostPort, .volume]
         var rules: Set<Finding.Rule> = []
         for seed in Self.blocks.flatMap(seeds) where !rules.isSuperset(of: wanted) {
-            let puzzle = RulePuzzle(seed: UInt64(seed))
+            let puzzle = RandomRuleCluster(seed: UInt64(seed))
             rules.formUnion(plan(puzzle, puzzle.cluster).obstacles.map(\.rule))
         }
         #expect(rules.isSuperset(of: wanted), "\(rules)")

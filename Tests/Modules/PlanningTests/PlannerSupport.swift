@@ -14,21 +14,26 @@ func plan(
     replacing replaced: String? = nil,
     effort: Int = 800
 ) -> Plan {
-    let purpose: Campaign.Purpose =
+    let purpose: PlanRequest.PlanKind =
         replaced.map { .replace(node: $0, with: nil) } ?? target.map { .upgrade(to: $0) } ?? .service
-    let policy = Policy(maxOut: .count(maxOut), oneZoneAtATime: oneZoneAtATime, defaultBudget: defaultBudget)
-    return hop(cluster, policy, Campaign(purpose: purpose, nodeNames: nodes), effort: effort)
+    let policy = MaintenancePolicy(maxOut: .count(maxOut), oneZoneAtATime: oneZoneAtATime, defaultBudget: defaultBudget)
+    return hop(cluster, policy, PlanRequest(purpose: purpose, nodeNames: nodes), effort: effort)
 }
 
 /// By the planner of one hop, without what that of a campaign adds.
 func hop(
     _ cluster: Cluster,
-    _ policy: Policy,
-    _ campaign: Campaign,
+    _ policy: MaintenancePolicy,
+    _ campaign: PlanRequest,
     at now: Int64 = 0,
-    effort: Int = Planner.thorough
+    effort: Int = HopPlanner.thorough
 ) -> Plan {
-    var planner = Planner(cluster: cluster, policy: policy, campaign: campaign, createdAt: Instant(milliseconds: now))
+    var planner = HopPlanner(
+        cluster: cluster,
+        policy: policy,
+        campaign: campaign,
+        createdAt: Instant(milliseconds: now)
+    )
     planner.effort = effort
     return planner.plan()
 }
@@ -37,11 +42,11 @@ extension Plan {
     /// A plan by hand.
     init(
         _ waves: [Wave],
-        _ campaign: Campaign = Campaign(purpose: .service),
-        _ policy: Policy = Policy(),
+        _ campaign: PlanRequest = PlanRequest(purpose: .service),
+        _ policy: MaintenancePolicy = MaintenancePolicy(),
         at now: Instant = Instant(milliseconds: 0)
     ) {
-        let bounds = Bounds(waves: 0, rounds: 0, evictions: 0)
+        let bounds = PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
         self.init(campaign: campaign, policy: policy, createdAt: now, waves: waves, findings: [], bounds: bounds)
     }
 
@@ -70,7 +75,7 @@ extension Plan {
     }
 
     /// What the verifier holds against the plan.
-    func brokenClaims(on cluster: Cluster) -> [BrokenClaim] {
+    func brokenClaims(on cluster: Cluster) -> [PlanViolation] {
         PlanVerifier(cluster: cluster, policy: policy, campaign: campaign).brokenClaims(of: self)
     }
 
@@ -96,14 +101,14 @@ func plan(
 
 func campaignPlan(
     _ cluster: Cluster,
-    _ policy: Policy = Policy(),
-    _ campaign: Campaign = Campaign(purpose: .service),
+    _ policy: MaintenancePolicy = MaintenancePolicy(),
+    _ campaign: PlanRequest = PlanRequest(purpose: .service),
     playbook: AttachedPlaybook? = nil,
     at now: Int64 = 0,
     run: String? = nil
 ) -> Plan {
     let now = Instant(milliseconds: now)
-    return CampaignPlanner(
+    return Planner(
         cluster: cluster,
         policy: policy,
         campaign: campaign,
@@ -135,7 +140,7 @@ extension Cluster {
 }
 
 /// Small clusters by chance, the same for the same seed.
-struct PlannerRandomCluster {
+struct RandomClusterGenerator {
     private var generator: SeededGenerator
     private var builder = ClusterBuilder()
 

@@ -32,7 +32,7 @@ import Testing
             builder.addBudget("pair", app: "pair", .maxUnavailable(.count(2)))
             if needed == "cache" { builder.addWorkload("cache", on: ["w-1"], cpu: 1000) }
         }
-        let (campaign, policy) = (Campaign(purpose: .service, nodeNames: ["w-1"]), Policy())
+        let (campaign, policy) = (PlanRequest(purpose: .service, nodeNames: ["w-1"]), MaintenancePolicy())
         let plan = campaignPlan(cluster, policy, campaign)
         #expect(plan.waves.isEmpty && Set(plan.obstacles.map(\.node)) == ["w-1"], "\(plan.findings.map(\.message))")
 
@@ -56,7 +56,7 @@ import Testing
             }
             builder.addBudget("web", app: "web", .maxUnavailable(.count(1)))
         }
-        let plan = campaignPlan(cluster, Policy(), Campaign(purpose: .service, nodeNames: ["w-1"]))
+        let plan = campaignPlan(cluster, MaintenancePolicy(), PlanRequest(purpose: .service, nodeNames: ["w-1"]))
         #expect(plan.brokenClaims(on: cluster).isEmpty)
         #expect(plan.nodes == (honoursTaints ? [] : ["w-1"]))
     }
@@ -132,8 +132,8 @@ import Testing
             $0.addWorkload("db", on: ["w-1"], cpu: 3000) { if rule == .pinnedPod { $0.pin() } }
             if rule == .noRoom { $0.addWorkload("web", on: ["w-2"], cpu: 3000) }
         }
-        let campaign = Campaign(purpose: .service, nodeNames: ["w-1"])
-        let plan = campaignPlan(cluster, Policy(waivers: [Waiver(rule, "shop/db")]), campaign)
+        let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1"])
+        let plan = campaignPlan(cluster, MaintenancePolicy(waivers: [Waiver(rule, "shop/db")]), campaign)
         #expect(plan.finding(rule)?.outage == "for \(Self.time)")
     }
 
@@ -143,8 +143,8 @@ import Testing
             $0.addPinned("db", on: ["w-1"])
             ($0[node: "w-1"].unschedulable, $0[node: "w-1"].cordonOwner) = (true, owner)
         }
-        let policy = Policy(waivers: [Waiver(.foreignCordon, "w-1")])
-        let campaign = Campaign(purpose: .service, nodeNames: ["w-1"])
+        let policy = MaintenancePolicy(waivers: [Waiver(.foreignCordon, "w-1")])
+        let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1"])
         #expect(campaignPlan(cluster, policy, campaign, run: "run-1").nodes == (owner == "run-1" ? ["w-1"] : []))
         let wave = Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move("db-1", "w-1", "w-1")])
         let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign, run: "run-1")
@@ -155,8 +155,8 @@ import Testing
     @Test(arguments: [true, false])
     func `pods wait for a node that is drained by hand, and none for one that is replaced`(comesBack: Bool) {
         let cluster = Cluster.with(nodes: 3) { $0.addApart(on: ["w-1", "w-2", "w-3"]) }
-        let campaign = Campaign(purpose: .replace(node: "w-1", with: nil), awaitsUncordon: comesBack)
-        let plan = campaignPlan(cluster, Policy(), campaign)
+        let campaign = PlanRequest(purpose: .replace(node: "w-1", with: nil), awaitsUncordon: comesBack)
+        let plan = campaignPlan(cluster, MaintenancePolicy(), campaign)
         #expect(plan.nodes == (comesBack ? ["w-1"] : []))
         #expect(plan.brokenClaims(on: cluster).isEmpty)
         let message = plan.finding(.podAntiAffinity)?.message ?? ""

@@ -9,15 +9,15 @@ import Testing
         _ cluster: Cluster,
         _ waivers: [(Finding.Rule, String)],
         until expires: Int64 = 2_000,
-        purpose: Campaign.Purpose = .service,
+        purpose: PlanRequest.PlanKind = .service,
         nodes: [String]? = ["w-1"]
     ) -> Plan {
-        let policy = Policy(maxOut: .count(2), waivers: waivers.map { Waiver($0, $1, until: expires) })
-        return hop(cluster, policy, Campaign(purpose: purpose, nodeNames: nodes), at: 1_000)
+        let policy = MaintenancePolicy(maxOut: .count(2), waivers: waivers.map { Waiver($0, $1, until: expires) })
+        return hop(cluster, policy, PlanRequest(purpose: purpose, nodeNames: nodes), at: 1_000)
     }
 
     /// A way to be stuck, the waiver that helps, and where the pod ends up.
-    struct Case: Sendable, CustomTestStringConvertible {
+    struct ObstacleCase: Sendable, CustomTestStringConvertible {
         var rule: Finding.Rule
         var subject: String
         var target: String?
@@ -32,36 +32,36 @@ import Testing
     }
 
     static let cases = [
-        Case(rule: .impossibleBudget, subject: "shop/web", target: "w-2") {
+        ObstacleCase(rule: .impossibleBudget, subject: "shop/web", target: "w-2") {
             $0.addWorkload("web", on: ["w-1"])
             $0.addBudget("web", app: "web", .minAvailable(.count(1)))
         },
-        Case(rule: .unhealthyPods, subject: "shop/web", target: "w-2") {
+        ObstacleCase(rule: .unhealthyPods, subject: "shop/web", target: "w-2") {
             $0.addWorkload("web", on: ["w-1", "w-2", "w-2"])
             for pod in ["web-1", "web-2"] { $0[pod].ready = false }
             $0.addBudget("web", app: "web", .minAvailable(.count(2)))
         },
-        Case(rule: .twoBudgets, subject: "shop/web-1", target: "w-2") { addUnderTwoBudgets(replicas: 2, &$0) },
-        Case(rule: .twoBudgets, subject: "shop/b", target: "w-2") { addUnderTwoBudgets(replicas: 1, &$0) },
-        Case(rule: .barePod, subject: "shop/debug", target: "w-1") { $0.addPod("debug", on: "w-1") },
-        Case(rule: .barePod, subject: "w-1", target: "w-1") { $0.addPod("debug", on: "w-1") },
-        Case(rule: .pinnedPod, subject: "shop/db-1", target: "w-1") {
+        ObstacleCase(rule: .twoBudgets, subject: "shop/web-1", target: "w-2") { addUnderTwoBudgets(replicas: 2, &$0) },
+        ObstacleCase(rule: .twoBudgets, subject: "shop/b", target: "w-2") { addUnderTwoBudgets(replicas: 1, &$0) },
+        ObstacleCase(rule: .barePod, subject: "shop/debug", target: "w-1") { $0.addPod("debug", on: "w-1") },
+        ObstacleCase(rule: .barePod, subject: "w-1", target: "w-1") { $0.addPod("debug", on: "w-1") },
+        ObstacleCase(rule: .pinnedPod, subject: "shop/db-1", target: "w-1") {
             // It would not wait by itself, as its successor has to run before it ends.
             $0.addWorkload("db", on: ["w-1"]) { pod in
                 pod.pin()
                 pod.waitsForSuccessor = true
             }
         },
-        Case(rule: .noRoom, subject: "shop/big-1", target: "w-1") {
+        ObstacleCase(rule: .noRoom, subject: "shop/big-1", target: "w-1") {
             $0.addWorkload("big", on: ["w-1"], cpu: 3000)
             $0.addWorkload("full", kind: "DaemonSet", on: ["w-2"], cpu: 3000)
         },
-        Case(rule: .foreignCordon, subject: "w-1") { $0[node: "w-1"].unschedulable = true },
-        Case(rule: .nodeNotReady, subject: "w-1") { $0[node: "w-1"].ready = false },
+        ObstacleCase(rule: .foreignCordon, subject: "w-1") { $0[node: "w-1"].unschedulable = true },
+        ObstacleCase(rule: .nodeNotReady, subject: "w-1") { $0[node: "w-1"].ready = false },
     ]
 
     @Test(arguments: cases)
-    func `an obstacle that is waived becomes a warning`(example: Case) {
+    func `an obstacle that is waived becomes a warning`(example: ObstacleCase) {
         let cluster = Cluster.with(nodes: 2, example.build)
         let without = plan(cluster, [])
         #expect(without.obstacles.map(\.rule) == [example.rule])
@@ -128,7 +128,7 @@ import Testing
         #expect(obstacle.message.hasSuffix("it cannot wait for \(causes[change] ?? "")"), "\(obstacle.message)")
         // The verifier judges for itself.
         plan.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move("db-1", "w-1", "w-1")])]
-        let faults: [String: BrokenClaim.TargetFault] = [
+        let faults: [String: PlanViolation.DestinationNodeViolation] = [
             "label": .nodeSelector, "taint": .taint(Taint(key: "new", effect: .noSchedule)), "cordon": .unschedulable,
         ]
         #expect(plan.brokenClaims(on: cluster) == faults[change].map { [refused("db-1", "w-1", $0)] })
@@ -142,7 +142,7 @@ import Testing
 
     @Test func `no waiver is offered, or counts, for a pod that no run can move`() {
         let cluster = Cluster.with(nodes: 2) {
-            let caveat = Caveat.immovable(why: "its update has paused", fix: "finish it")
+            let caveat = EvictionRisk.immovable(why: "its update has paused", fix: "finish it")
             $0.addWorkload("web", on: ["w-1"]) { $0.caveats = [caveat] }
         }
         for subject in ["shop/web", "shop/web-1", "w-1"] {
@@ -161,7 +161,7 @@ import Testing
 
     @Test func `a pod waits for no node that never returns`() {
         let cluster = Cluster.with(nodes: 2) { $0.addWorkload("db", on: ["w-1"]) { $0.pin() } }
-        let replace = Campaign.Purpose.replace(node: "w-1", with: nil)
+        let replace = PlanRequest.PlanKind.replace(node: "w-1", with: nil)
         let plan = plan(cluster, [(.pinnedPod, "shop/db-1")], purpose: replace, nodes: nil)
         #expect(plan.obstacles.map(\.rule) == [.pinnedPod])
         #expect(plan.finding(.expiredWaiver)?.severity == .warning)

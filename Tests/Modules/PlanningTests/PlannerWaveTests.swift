@@ -24,7 +24,7 @@ import Testing
 
     @Test func `the empty node leaves first so that each pod moves once`() {
         let plan = plan(web(maxUnavailable: 3))
-        #expect(plan.totals == Totals(waves: 4, rounds: 4, evictions: 3, nodes: 4))
+        #expect(plan.totals == PlanTotals(waves: 4, rounds: 4, evictions: 3, nodes: 4))
         #expect(plan.waves.map(\.number) == [1, 2, 3, 4])
         #expect(plan.waves.first?.nodes == ["w-4"])
         #expect(Set(plan.waves.flatMap(\.moves).map(\.pod)).count == 3)
@@ -36,15 +36,15 @@ import Testing
             $0.addBudget("web", app: "web", .minAvailable(.count(1)))
         }
         #expect(plan.waves.map(\.rounds) == [2])
-        #expect(plan.waves.first?.budgets == [BudgetUse(budget: "shop/web", evictions: 2, allowed: 1)])
-        #expect(plan.bounds == Bounds(waves: 1, rounds: 2, evictions: 2))
+        #expect(plan.waves.first?.budgets == [WaveDisruptionBudgetUsage(budget: "shop/web", evictions: 2, allowed: 1)])
+        #expect(plan.bounds == PlanCostLowerBounds(waves: 1, rounds: 2, evictions: 2))
     }
 
     @Test func `a workload without a budget is held to the default, and without one to nothing`() {
         let cluster = Cluster.with(nodes: 4) { $0.addWorkload("web", on: ["w-1", "w-2"]) }
         let held = plan(cluster, maxOut: 2, nodes: ["w-1", "w-2"])
         #expect(held.waves.map(\.rounds) == [2])
-        let use = BudgetUse(budget: "Deployment shop/web", evictions: 2, allowed: 1, isDefault: true)
+        let use = WaveDisruptionBudgetUsage(budget: "Deployment shop/web", evictions: 2, allowed: 1, isDefault: true)
         #expect(held.waves.map(\.budgets) == [[use]])
         #expect(plan(cluster, maxOut: 2, defaultBudget: nil, nodes: ["w-1", "w-2"]).waves.map(\.rounds) == [1])
     }
@@ -70,7 +70,7 @@ import Testing
             $0.addWorkload("old", on: ["w-1"]) { $0.terminating = true }
             $0.addWorkload("web", kind: "Job", on: ["w-1"])
         }
-        #expect(plan.waves.flatMap(\.moves) == [Move(pod: shop("web-1"), from: "w-1", to: "w-2")])
+        #expect(plan.waves.flatMap(\.moves) == [PlannedMove(pod: shop("web-1"), from: "w-1", to: "w-2")])
     }
 
     @Test func `the nodes of a wave stand in one zone where asked`() {
@@ -122,10 +122,16 @@ import Testing
 
     @Test func `the plan carries what it was made for`() {
         let playbook = AttachedPlaybook(file: "service.yaml", text: "steps: []", inputs: ["kernel": "6.1"])
-        let policy = Policy(maxOut: .percent(50), oneZoneAtATime: true, defaultBudget: nil)
-        let campaign = Campaign(purpose: .service, nodeNames: ["w-1"])
+        let policy = MaintenancePolicy(maxOut: .percent(50), oneZoneAtATime: true, defaultBudget: nil)
+        let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1"])
         let (cluster, now) = (Cluster.with(nodes: 2), Instant(milliseconds: 1_764_000_000_000))
-        let planner = Planner(cluster: cluster, policy: policy, campaign: campaign, playbook: playbook, createdAt: now)
+        let planner = HopPlanner(
+            cluster: cluster,
+            policy: policy,
+            campaign: campaign,
+            playbook: playbook,
+            createdAt: now
+        )
         let plan = planner.plan()
         #expect(plan.playbook == playbook && plan.createdAt == now)
         #expect(plan.policy == policy && plan.campaign == campaign)

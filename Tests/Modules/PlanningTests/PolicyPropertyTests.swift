@@ -48,10 +48,10 @@ struct PolicyPropertyTests {
         #expect(Set(Self.values.keys) == Set(PolicyOption.table.map(\.key)))
     }
 
-    @Test(arguments: 1...Thoroughness.cases(12, of: 100))
+    @Test(arguments: 1...TestThoroughness.cases(12, of: 100))
     func `a plan passes the verifier and keeps the canary's promise, whatever the policy`(seed: Int) throws {
         for turn in 0..<6 {
-            let draw = try Draw(seed: UInt64(seed * 10 + turn), minors: [0, 0, 0, 1, 1, 2][turn])
+            let draw = try RandomPlan(seed: UInt64(seed * 10 + turn), minors: [0, 0, 0, 1, 1, 2][turn])
             let (plan, cluster) = (draw.plan, draw.cluster)
             let which: Comment = "seed \(seed), turn \(turn): \(draw.text)"
             #expect(plan.brokenClaims(on: cluster) == [], which)
@@ -67,14 +67,14 @@ struct PolicyPropertyTests {
         }
     }
 
-    private struct Draw {
+    private struct RandomPlan {
         var cluster: Cluster
         let text: String
         let plan: Plan
 
         /// - Parameter minors: how far the upgrade goes; 0 for a maintenance.
         init(seed: UInt64, minors: Int) throws {
-            var random = PlannerRandomCluster(seed: seed)
+            var random = RandomClusterGenerator(seed: seed)
             var generator = SeededGenerator(seed: seed + 1_000_000)
             cluster = random.make(serversCarry: generator.below(6) == 0)
             for var node in cluster.nodes {
@@ -89,13 +89,13 @@ struct PolicyPropertyTests {
                 "  \($0.key): \($0.value[generator.below($0.value.count)])"
             }
             text = (["policy:"] + lines).joined(separator: "\n")
-            let settings = try SiteSettings.load(file: "evenkeel.yaml", text: text).policy
+            let settings = try Settings.load(file: "evenkeel.yaml", text: text).policy
             var estimates = DurationEstimates()
             estimates.overlapsWaves = settings.pace == .eager
-            var planner = CampaignPlanner(
+            var planner = Planner(
                 cluster: cluster,
-                policy: try Policy(settings, file: "evenkeel.yaml"),
-                campaign: Campaign(
+                policy: try MaintenancePolicy(settings, file: "evenkeel.yaml"),
+                campaign: PlanRequest(
                     purpose: minors == 0 ? .service : .upgrade(to: v(30 + minors, 1)),
                     skippedNodes: settings.skip
                 ),

@@ -10,12 +10,12 @@ struct ProofFallbackTests {
         $0.addWorkload("web", on: ["w-1", "w-2"])
         $0.addBudget("web", app: "web", .maxUnavailable(.count(1)))
     }
-    private let policy = Policy(maxOut: .count(2))
-    private let campaign = Campaign(purpose: .service, nodeNames: ["w-1", "w-2"])
-    private static let claim = BrokenClaim.wave(.noCanary, wave: 1)
+    private let policy = MaintenancePolicy(maxOut: .count(2))
+    private let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1", "w-2"])
+    private static let claim = PlanViolation.wave(.noCanary, wave: 1)
 
-    private func outcome(refusing isRefused: @escaping @Sendable (Wave) -> Bool) -> ProofOutcome {
-        let planner = CampaignPlanner(
+    private func outcome(refusing isRefused: @escaping @Sendable (Wave) -> Bool) -> PlanVerificationResult {
+        let planner = Planner(
             cluster: cluster,
             policy: policy,
             campaign: campaign,

@@ -9,10 +9,10 @@ struct VerifierAdmissionTests {
         _ candidates: [String],
         beside out: [String] = [],
         draining: [String] = [],
-        policy: Policy = Policy(maxOut: .count(3)),
+        policy: MaintenancePolicy = MaintenancePolicy(maxOut: .count(3)),
         in cluster: Cluster
     ) -> [String] {
-        PlanVerifier(cluster: cluster, policy: policy, campaign: Campaign(purpose: .service))
+        PlanVerifier(cluster: cluster, policy: policy, campaign: PlanRequest(purpose: .service))
             .admissible(among: candidates, beside: out, draining: draining, at: Instant(milliseconds: 0))
     }
 

@@ -10,7 +10,7 @@ struct VerifierAffinityTests {
         example.check()
     }
 
-    static func lonely(_ pod: String, _ node: String, _ zone: String) -> BrokenClaim {
+    static func lonely(_ pod: String, _ node: String, _ zone: String) -> PlanViolation {
         refused(pod, node, .affinity(in: domain(zoneKey, zone)))
     }
 
@@ -82,11 +82,11 @@ struct VerifierAffinityTests {
         }.gives(lonely("web-1", "w-2", "a"), lonely("web-2", "w-3", "b")),
     ]
 
-    static func apart(_ pod: String, _ node: String, from other: String, _ zone: String) -> BrokenClaim {
+    static func apart(_ pod: String, _ node: String, from other: String, _ zone: String) -> PlanViolation {
         refused(pod, node, .antiAffinity(to: shop(other), in: domain(zoneKey, zone)))
     }
 
-    static func kept(_ pod: String, _ node: String, by other: String, _ zone: String) -> BrokenClaim {
+    static func kept(_ pod: String, _ node: String, by other: String, _ zone: String) -> PlanViolation {
         refused(pod, node, .foreignAntiAffinity(of: shop(other), in: domain(zoneKey, zone)))
     }
 

@@ -29,14 +29,14 @@ struct VerifierLimitTests {
             $0.drain(["w-1", "w-2"], [:])
         },
         PlacementCase("one of a pool and another node") {
-            $0.policy.pools = [PoolLimit(selector: west, maxOut: .count(1))]
+            $0.policy.pools = [NodePoolMaxUnavailable(selector: west, maxOut: .count(1))]
             for name in ["w-1", "w-3"] { $0[node: name].labels["pool"] = "west" }
             $0.drain(["w-1", "w-2"], [:])
         },
         PlacementCase("each of two pools", .wave(.tooManyInPool(LabelSelector(), 2, limit: 1), wave: 1)) {
             $0.policy.pools = [
-                PoolLimit(selector: west, maxOut: .count(1)),
-                PoolLimit(selector: LabelSelector(), maxOut: .percent(39)),  // of 5 nodes: 1.95, cut
+                NodePoolMaxUnavailable(selector: west, maxOut: .count(1)),
+                NodePoolMaxUnavailable(selector: LabelSelector(), maxOut: .percent(39)),  // of 5 nodes: 1.95, cut
             ]
             $0.drain(["w-1", "w-3"], [:])
         },
@@ -52,7 +52,7 @@ struct VerifierLimitTests {
         _ name: String,
         leaders: Set<String>,
         _ order: [String],
-        _ expected: BrokenClaim...
+        _ expected: PlanViolation...
     ) -> PlacementCase {
         PlacementCase(name, expected) {
             $0.builder.addControlPlane()
@@ -85,7 +85,7 @@ struct VerifierLimitTests {
         var scenario = PlacementScenario()
         scenario.builder.addControlPlane()
         scenario.leaders = ["cp-2"]
-        func refutation(_ remaining: Set<String>) -> [BrokenClaim] {
+        func refutation(_ remaining: Set<String>) -> [PlanViolation] {
             scenario.verifier.refutation(of: ["cp-2"], rounds: 1, placements: [], wave: 5, remaining: remaining)
         }
         #expect(refutation(["cp-2", "w-1"]) == [])
@@ -107,7 +107,7 @@ struct VerifierLimitTests {
         scenario.drain(["w-3"], [:])
         let (cluster, policy) = (scenario.cluster, scenario.policy)
         let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: scenario.campaign, run: run)
-        let foreign = BrokenClaim.node("w-3", .foreignCordon(by: "run-1"), wave: 1)
+        let foreign = PlanViolation.node("w-3", .foreignCordon(by: "run-1"), wave: 1)
         #expect(verifier.brokenClaims(of: scenario.plan) == (isOwn ? [] : [foreign]))
     }
 }
@@ -121,7 +121,7 @@ struct VerifierReplacementTests {
     static func replacing(
         _ name: String,
         with successor: String?,
-        _ expected: BrokenClaim...,
+        _ expected: PlanViolation...,
         change: @escaping PlacementCase.Change = { _ in }
     ) -> PlacementCase {
         PlacementCase(name, expected) {
@@ -163,7 +163,7 @@ struct VerifierReplacementTests {
         for name in dead { scenario[node: name].ready = false }
         scenario.campaign.purpose = .replace(node: "cp-3", with: nil)
         scenario.drain(["cp-3"], [:])
-        let quorum = BrokenClaim.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
+        let quorum = PlanViolation.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
         #expect(scenario.claims == (isBroken ? [quorum] : []))
     }
 }

@@ -8,8 +8,8 @@ struct VerifierLiveTests {
     private let members: Set<String> = ["cp-1", "cp-2", "cp-3"]
 
     private var scenario: PlacementScenario {
-        var scenario = RichPlan().base
-        for name in members { scenario[node: name].kubeletVersion = RichPlan.wanted }
+        var scenario = AllRulesPlan().base
+        for name in members { scenario[node: name].kubeletVersion = AllRulesPlan.wanted }
         return scenario
     }
 
@@ -21,7 +21,7 @@ struct VerifierLiveTests {
 
     @Test func `a settled node is not serviced again, and no control-plane node follows a settled worker`() {
         var scenario = scenario
-        scenario[node: "w-1"].kubeletVersion = RichPlan.wanted
+        scenario[node: "w-1"].kubeletVersion = AllRulesPlan.wanted
         let again = scenario.verifier.brokenClaims(of: scenario.waves[3], settled: ["w-1"])
         #expect(again == [.node("w-1", .repeated, wave: 4)])
         let late = scenario.verifier.brokenClaims(of: scenario.waves[2], settled: ["w-1"])
@@ -40,7 +40,7 @@ struct VerifierLiveTests {
 
     @Test func `without a witness the other rules still hold, and more rounds than needed refute nothing`() {
         var scenario = scenario
-        func refutation(rounds: Int = 1) -> [BrokenClaim] {
+        func refutation(rounds: Int = 1) -> [PlanViolation] {
             scenario.verifier.refutation(of: ["w-1"], rounds: rounds, placements: nil)
         }
         #expect(refutation() == [])
@@ -53,8 +53,10 @@ struct VerifierLiveTests {
     }
 }
 
-struct BrokenClaimTextTests {
-    private static func toW4(_ fault: BrokenClaim.TargetFault) -> BrokenClaim { refused("web-1", "w-4", fault) }
+struct PlanViolationTextTests {
+    private static func toW4(_ fault: PlanViolation.DestinationNodeViolation) -> PlanViolation {
+        refused("web-1", "w-4", fault)
+    }
     private static let zone = domain("zone", "b")
     private static let db = shop("db-1")
     private static let pool = LabelSelector(text: "pool=gpu,tier in (a, b),!spot") ?? LabelSelector()
@@ -105,7 +107,7 @@ struct BrokenClaimTextTests {
             "wave 3: 2 nodes of the pool pool=gpu,tier in (a, b),!spot out at once, the policy allows 1"
         ),
         (
-            .node("w-2", .leftBehind(at: v(35), wanted: RichPlan.wanted), wave: 9),
+            .node("w-2", .leftBehind(at: v(35), wanted: AllRulesPlan.wanted), wave: 9),
             "wave 9: node w-2 is left at v1.35, the campaign wants v1.36.2"
         ),
         (
@@ -113,7 +115,7 @@ struct BrokenClaimTextTests {
             "wave 1: control-plane node cp-1 leads, and comes before cp-2"
         ),
     ])
-    func `a broken claim is one clear line`(claim: BrokenClaim, text: String) {
+    func `a broken claim is one clear line`(claim: PlanViolation, text: String) {
         #expect("\(claim)" == text)
     }
 }

@@ -3,10 +3,10 @@ import ClusterModel
 @testable import Planning
 
 extension VerifierMutationTests {
-    private static let wanted = RichPlan.wanted
+    private static let wanted = AllRulesPlan.wanted
     private static let waves = Array(plan.waves.indices)
 
-    static let nodes: [Kind] = [
+    static let nodes: [Mutation] = [
         every("a node out twice", plan.waves.map { $0.nodes[0] }) { plan, node in
             plan.drain([node], [:], to: wanted)
             return exactly(.node(node, .repeated, wave: 9))
@@ -46,10 +46,10 @@ extension VerifierMutationTests {
         one("a canary too big", .wave(.canaryTooBig(2, limit: 1), wave: 4)) { $0.waves[3].nodes.append("w-2") },
     ]
 
-    private static let reboot = ForeignWork(by: "kured", sign: "its lock")
-    private static let noMajority = BrokenClaim.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
+    private static let reboot = ExternalMaintenance(by: "kured", sign: "its lock")
+    private static let noMajority = PlanViolation.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
 
-    static let controlPlane: [Kind] = [
+    static let controlPlane: [Mutation] = [
         every("the control plane after workers", [0, 1, 2]) { plan, index in
             let wave = plan.waves.remove(at: index)
             plan.waves.append(wave)
@@ -100,13 +100,13 @@ extension VerifierMutationTests {
         Version(major: 1, minor: 36, patch: 2, suffix: "+rke2r\(number)")
     }
 
-    private static let newerThanServer = BrokenClaim.skew(
+    private static let newerThanServer = PlanViolation.skew(
         "w-1",
         .newerThanServer(target: wanted, server: v(35, 1)),
         wave: 4
     )
 
-    static let versions: [Kind] = [
+    static let versions: [Mutation] = [
         one("another major", .skew("cp-1", .tooFar(from: v(35, 1), to: Version(major: 2, minor: 0)), wave: 1)) {
             $0.aim(at: Version(major: 2, minor: 0))
         },
@@ -169,7 +169,7 @@ extension VerifierMutationTests {
 
     private static let noneLeft = overspent("shop/web", 1, of: 0, wave: 4)
 
-    static let budgets: [Kind] = [
+    static let budgets: [Mutation] = [
         one("a budget whose status allows none", noneLeft) { $0.builder.budgets[0].status = .ofThree(allowed: 0) },
         one("a budget not yet counted", noneLeft) {
             $0.builder.budgets[0].status = .ofThree(allowed: 1, isCurrent: false)
@@ -207,13 +207,13 @@ extension VerifierMutationTests {
     ]
 
     /// What the verifier says where a waiver of the plan counts no more, in the order of the waivers.
-    private static let unwaived: [BrokenClaim] = [
+    private static let unwaived: [PlanViolation] = [
         .move(shop("pin-1"), .waitsBeside(shop("pin-2")), wave: 8),
         .move(shop("bare-1"), .bare(node: "w-5"), wave: 8),
         overspent("shop/tight", 1, of: 0, wave: 5),
     ]
 
-    private static func waiver(_ name: String, _ change: @escaping @Sendable (inout Waiver) -> Void) -> Kind {
+    private static func waiver(_ name: String, _ change: @escaping @Sendable (inout Waiver) -> Void) -> Mutation {
         every(name, Array(unwaived.indices)) { plan, place in
             change(&plan.policy.waivers[place])
             return exactly(unwaived[place])
@@ -221,11 +221,11 @@ extension VerifierMutationTests {
     }
 
     private static let own = shop("own-1")
-    private static let beside = BrokenClaim.move(own, .waitsBeside(shop("own-2")), wave: 8)
-    private static let needless = BrokenClaim.move(own, .waitsNeedlessly(couldRunOn: "w-1"), wave: 8)
+    private static let beside = PlanViolation.move(own, .waitsBeside(shop("own-2")), wave: 8)
+    private static let needless = PlanViolation.move(own, .waitsNeedlessly(couldRunOn: "w-1"), wave: 8)
 
     /// Pods that wait for their own node without a waiver.
-    static let waits: [Kind] = [
+    static let waits: [Mutation] = [
         one("a wait while another pod of the budget is away", beside) {
             $0.add("own-2", on: "w-5")
             $0.builder.budgets[2].rule = .maxUnavailable(.count(2))
@@ -254,7 +254,7 @@ extension VerifierMutationTests {
         },
     ]
 
-    static let waivers: [Kind] = [
+    static let waivers: [Mutation] = [
         waiver("a waiver expired") { $0.expires = Instant(milliseconds: 0) },
         waiver("a waiver of another subject") { $0.subject += "-x" },
         waiver("a waiver of another rule") { $0.rule = .versionSkew },

@@ -5,22 +5,22 @@ import Testing
 
 /// A plan that holds, made wrong in one thing at every place where that can be done: it must be refused, and for that.
 struct VerifierMutationTests {
-    typealias Reason = (BrokenClaim) -> Bool
+    typealias ViolationMatcher = (PlanViolation) -> Bool
 
     /// One way to make a plan wrong.
-    struct Kind: Sendable, CustomTestStringConvertible {
+    struct Mutation: Sendable, CustomTestStringConvertible {
         let testDescription: String
         /// All the plans that this makes, and what the verifier must say to each.
-        let make: @Sendable () -> [(plan: PlacementScenario, reason: Reason)]
+        let make: @Sendable () -> [(plan: PlacementScenario, reason: ViolationMatcher)]
     }
 
-    static let plan = RichPlan().base
+    static let plan = AllRulesPlan().base
 
     @Test func `the plan as it is holds`() {
         #expect(Self.plan.claims == [])
     }
 
-    @Test(arguments: kinds) func `a plan with one claim broken is refused for that`(kind: Kind) {
+    @Test(arguments: kinds) func `a plan with one claim broken is refused for that`(kind: Mutation) {
         let mutants = kind.make()
         #expect(!mutants.isEmpty)
         for (number, mutant) in mutants.enumerated() {
@@ -48,9 +48,9 @@ struct VerifierMutationTests {
     static func every<Place: Sendable>(
         _ name: String,
         _ places: [Place],
-        _ change: @escaping @Sendable (inout PlacementScenario, Place) -> Reason?
-    ) -> Kind {
-        Kind(testDescription: name) {
+        _ change: @escaping @Sendable (inout PlacementScenario, Place) -> ViolationMatcher?
+    ) -> Mutation {
+        Mutation(testDescription: name) {
             places.compactMap { place in
                 var mutant = plan
                 guard let reason = change(&mutant, place) else { return nil }
@@ -60,34 +60,34 @@ struct VerifierMutationTests {
     }
 
     /// One mutant whose reason is one claim.
-    static func one(_ name: String, _ claim: BrokenClaim, _ change: @escaping PlacementCase.Change) -> Kind {
+    static func one(_ name: String, _ claim: PlanViolation, _ change: @escaping PlacementCase.Change) -> Mutation {
         every(name, [claim]) { plan, claim in
             change(&plan)
             return exactly(claim)
         }
     }
 
-    static func exactly(_ claim: BrokenClaim) -> Reason { { $0 == claim } }
+    static func exactly(_ claim: PlanViolation) -> ViolationMatcher { { $0 == claim } }
 
     /// A move of the plan, by the place of its wave and its own in it.
-    struct Step {
+    struct IndexedMove {
         let wave: Int
         let place: Int
-        let move: Move
+        let move: PlannedMove
 
         var name: String { move.pod.name }
 
-        func breaks(_ fault: BrokenClaim.MoveFault, of pod: PodID? = nil) -> Reason {
+        func breaks(_ fault: PlanViolation.MoveViolation, of pod: PodID? = nil) -> ViolationMatcher {
             exactly(.move(pod ?? move.pod, fault, wave: wave + 1))
         }
 
         /// - Parameter node: another one than the move has in the plan.
-        func refused(at node: String? = nil, _ fault: BrokenClaim.TargetFault) -> Reason {
+        func refused(at node: String? = nil, _ fault: PlanViolation.DestinationNodeViolation) -> ViolationMatcher {
             exactly(.target(move.pod, to: node ?? move.to, fault, wave: wave + 1))
         }
 
         /// - Parameter rule: the name of a case of the fault.
-        func refused(at node: String? = nil, by rule: String) -> Reason {
+        func refused(at node: String? = nil, by rule: String) -> ViolationMatcher {
             {
                 if case .target(move.pod, node ?? move.to, let fault, wave + 1) = $0 {
                     fault.rule == rule
@@ -97,7 +97,7 @@ struct VerifierMutationTests {
             }
         }
 
-        func lacks(_ resource: String) -> Reason {
+        func lacks(_ resource: String) -> ViolationMatcher {
             { claim in
                 guard case .room(move.to, let shortage, wave + 1) = claim else { return false }
                 return shortage.resource == resource && shortage.free < shortage.wanted
@@ -106,17 +106,21 @@ struct VerifierMutationTests {
     }
 
     static let steps = plan.waves.indices.flatMap { wave in
-        plan.waves[wave].moves.enumerated().map { Step(wave: wave, place: $0.offset, move: $0.element) }
+        plan.waves[wave].moves.enumerated().map { IndexedMove(wave: wave, place: $0.offset, move: $0.element) }
     }
 
     /// The moves to other nodes.
     static let departures = steps.filter { $0.move.to != $0.move.from }
 
-    static func moves(of prefix: String) -> [Step] { steps.filter { $0.name.hasPrefix(prefix) } }
+    static func moves(of prefix: String) -> [IndexedMove] { steps.filter { $0.name.hasPrefix(prefix) } }
 
     /// A mutant for every move of `app` and every worker in service that is a wrong place for it by this rule.
-    static func redirected(_ name: String, app: String, by rule: String, where isWrong: (Step, String) -> Bool) -> Kind
-    {
+    static func redirected(
+        _ name: String,
+        app: String,
+        by rule: String,
+        where isWrong: (IndexedMove, String) -> Bool
+    ) -> Mutation {
         let ways = moves(of: app).flatMap { step in open(in: step.wave).filter { isWrong(step, $0) }.map { (step, $0) }
         }
         return every(name, ways) { plan, way in
@@ -130,7 +134,7 @@ struct VerifierMutationTests {
     }
 
     /// Where the other pods of `app` stand after the wave of this move.
-    private static func homes(of app: String, after step: Step) -> [String] {
+    private static func homes(of app: String, after step: IndexedMove) -> [String] {
         var homes: [String: String] = [:]
         for pod in plan.builder.pods { homes[pod.id.name] = pod.node }
         for move in plan.waves[...step.wave].flatMap(\.moves) { homes[move.pod.name] = move.to }
@@ -141,14 +145,14 @@ struct VerifierMutationTests {
 }
 
 extension PlacementScenario {
-    subscript(step: VerifierMutationTests.Step) -> Move {
+    subscript(step: VerifierMutationTests.IndexedMove) -> PlannedMove {
         get { waves[step.wave].moves[step.place] }
         set { waves[step.wave].moves[step.place] = newValue }
     }
 }
 
 extension VerifierMutationTests {
-    static let lists: [Kind] = [
+    static let lists: [Mutation] = [
         every("a move left out", steps) { plan, step in
             plan.waves[step.wave].moves.remove(at: step.place)
             return step.breaks(.missing(node: step.move.from))
@@ -182,7 +186,7 @@ extension VerifierMutationTests {
         },
     ]
 
-    static let places: [Kind] = [
+    static let places: [Mutation] = [
         every("to its own node without a waiver", departures) { plan, step in
             plan[step].to = step.move.from
             return { $0.waveNumber == step.wave + 1 }
@@ -222,7 +226,7 @@ extension VerifierMutationTests {
             for name in plan.builder.nodes.map(\.name) {
                 plan[node: name].labels["kubernetes.io/os"] = name == step.move.to ? "windows" : "linux"
             }
-            return step.refused(.images(ImageNeeds(system: "linux")))
+            return step.refused(.images(ImageRequirements(system: "linux")))
         },
         every("to a full node", departures) { plan, step in
             plan[node: step.move.to].allocatable.pods = 1
@@ -256,7 +260,7 @@ extension VerifierMutationTests {
     ]
 
     /// What the scheduler holds against the pods that controllers make, and not against those that run.
-    static let successors: [Kind] = [
+    static let successors: [Mutation] = [
         every("a template that asks for more than the pod", departures) { plan, step in
             plan[step.name].renew { $0.requests.cpu = 99_000 }
             return step.lacks("cpu")
@@ -275,7 +279,7 @@ extension VerifierMutationTests {
         },
     ]
 
-    static let matchingPods: [Kind] = [
+    static let matchingPods: [Mutation] = [
         redirected("anti-affinity violated", app: "web", by: "antiAffinity") {
             homes(of: "web", after: $0).contains($1)
         },
@@ -304,7 +308,7 @@ extension VerifierMutationTests {
             return way.0.refused(at: way.1, .unreachableVolume(shop("data")))
         },
         every("a volume torn apart", moves(of: "db-2")) { plan, step in
-            plan.builder.addNode("w-7", zone: "b", version: RichPlan.wanted)
+            plan.builder.addNode("w-7", zone: "b", version: AllRulesPlan.wanted)
             plan[step].to = "w-7"
             return step.refused(at: "w-7", .attachedVolume(shop("data"), by: shop("db-1"), node: step.move.to))
         },

@@ -31,11 +31,11 @@ struct VerifierPathTests {
         return scenario
     }
 
-    static func tooFar(_ node: String, wave: Int) -> BrokenClaim {
+    static func tooFar(_ node: String, wave: Int) -> PlanViolation {
         .skew(node, .tooFar(from: v(33, 1), to: v(35)), wave: wave)
     }
 
-    static func tooOld(wave: Int) -> BrokenClaim {
+    static func tooOld(wave: Int) -> PlanViolation {
         .skew("w-1", .tooOld(kubelet: v(32), server: wanted, limit: 3), wave: wave)
     }
 
@@ -87,13 +87,13 @@ struct VerifierPathTests {
         var path = Self.upgrade
         let members: Set<String> = ["cp-1", "cp-2", "cp-3"]
         for name in members { path[node: name].kubeletVersion = v(34, 1) }
-        func refutation(of node: String, to version: Version?) -> [BrokenClaim] {
+        func refutation(of node: String, to version: Version?) -> [PlanViolation] {
             path.verifier.refutation(of: [node], rounds: 1, placements: [], settled: members, version: version)
         }
         #expect(refutation(of: "cp-1", to: v(35)) == [])
         #expect(refutation(of: "cp-1", to: v(34)) == [.node("cp-1", .repeated, wave: 1)])
         #expect(refutation(of: "w-1", to: v(34)) == [])
-        let early = BrokenClaim.skew("w-1", .newerThanServer(target: Self.wanted, server: v(34, 1)), wave: 1)
+        let early = PlanViolation.skew("w-1", .newerThanServer(target: Self.wanted, server: v(34, 1)), wave: 1)
         #expect(refutation(of: "w-1", to: nil) == [early])
     }
 }

@@ -7,8 +7,8 @@ import Testing
 @dynamicMemberLookup struct PlacementScenario {
     var builder = ClusterBuilder()
 
-    var policy = Policy(maxOut: .count(2), defaultBudget: nil)
-    var campaign = Campaign(purpose: .service)
+    var policy = MaintenancePolicy(maxOut: .count(2), defaultBudget: nil)
+    var campaign = PlanRequest(purpose: .service)
     var waves: [Wave] = []
     var moment = Instant(milliseconds: 1000)
 
@@ -63,10 +63,10 @@ import Testing
 
     var plan: Plan { Plan(waves, campaign, policy, at: moment) }
 
-    var claims: [BrokenClaim] { verifier.brokenClaims(of: plan) }
+    var claims: [PlanViolation] { verifier.brokenClaims(of: plan) }
 
     /// What the verifier says to the first wave on the live cluster.
-    var refutation: [BrokenClaim] {
+    var refutation: [PlanViolation] {
         verifier.refutation(of: waves[0].nodes, rounds: waves[0].rounds, placements: waves[0].moves, at: moment)
     }
 }
@@ -76,19 +76,19 @@ struct PlacementCase: Sendable, CustomTestStringConvertible {
     typealias Change = @Sendable (inout PlacementScenario) -> Void
 
     var testDescription: String
-    var expected: [BrokenClaim]
+    var expected: [PlanViolation]
     var build: Change
 
-    init(_ name: String, _ expected: BrokenClaim..., build: @escaping Change) {
+    init(_ name: String, _ expected: PlanViolation..., build: @escaping Change) {
         self.init(name, expected, build: build)
     }
 
-    init(_ name: String, _ expected: [BrokenClaim], build: @escaping Change) {
+    init(_ name: String, _ expected: [PlanViolation], build: @escaping Change) {
         (testDescription, self.expected, self.build) = (name, expected, build)
     }
 
     /// - Parameter claims: what the verifier says, after all that was named before.
-    func gives(_ claims: BrokenClaim...) -> PlacementCase {
+    func gives(_ claims: PlanViolation...) -> PlacementCase {
         PlacementCase(testDescription, expected + claims, build: build)
     }
 
@@ -102,11 +102,11 @@ struct PlacementCase: Sendable, CustomTestStringConvertible {
     }
 }
 
-extension BrokenClaim {
+extension PlanViolation {
     var isOneLine: Bool { "\(self)".hasPrefix("wave \(waveNumber): ") && !"\(self)".contains("\n") }
 }
 
-extension BrokenClaim.TargetFault {
+extension PlanViolation.DestinationNodeViolation {
     /// The name of its case, if that has values.
     var rule: String? { Mirror(reflecting: self).children.first?.label }
 }
@@ -133,20 +133,29 @@ func moving(
     }
 }
 
-func move(_ pod: String, _ from: String, _ to: String) -> Move { Move(pod: shop(pod), from: from, to: to) }
+func move(_ pod: String, _ from: String, _ to: String) -> PlannedMove {
+    PlannedMove(pod: shop(pod), from: from, to: to)
+}
 
 /// A pod of `shop` that cannot go where its move says.
-func refused(_ pod: String, _ node: String, _ fault: BrokenClaim.TargetFault, wave: Int = 1) -> BrokenClaim {
+func refused(
+    _ pod: String,
+    _ node: String,
+    _ fault: PlanViolation.DestinationNodeViolation,
+    wave: Int = 1
+) -> PlanViolation {
     .target(shop(pod), to: node, fault, wave: wave)
 }
 
 /// More evictions than a budget allows.
-func overspent(_ name: String, _ evictions: Int, of allowed: Int, rounds: Int = 1, wave: Int = 1) -> BrokenClaim {
+func overspent(_ name: String, _ evictions: Int, of allowed: Int, rounds: Int = 1, wave: Int = 1) -> PlanViolation {
     // A default one is called by the kind and the name of its workload.
     .budget(name, evictions: evictions, allowed: allowed, rounds: rounds, isDefault: name.contains(" "), wave: wave)
 }
 
-func domain(_ key: String, _ value: String) -> BrokenClaim.Domain { BrokenClaim.Domain(key: key, value: value) }
+func domain(_ key: String, _ value: String) -> PlanViolation.TopologyDomain {
+    PlanViolation.TopologyDomain(key: key, value: value)
+}
 
 let zoneKey = "topology.kubernetes.io/zone"
 let hostKey = "kubernetes.io/hostname"

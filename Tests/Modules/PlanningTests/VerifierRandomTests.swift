@@ -5,12 +5,12 @@ import Testing
 @testable import Planning
 
 struct VerifierRandomTests {
-    @Test(arguments: 0..<UInt64(Thoroughness.cases(15, of: 60)))
+    @Test(arguments: 0..<UInt64(TestThoroughness.cases(15, of: 60)))
     func `verdicts on random plans agree with a naive recount`(seed: UInt64) {
         var random = SplitMix(seed: seed)
         let cluster = Self.cluster(&random)
         let plan = NaivePlanner(cluster: cluster).plan()
-        let recount = NaiveRecount(cluster: cluster, maxOut: 1)
+        let recount = NaiveVerifier(cluster: cluster, maxOut: 1)
         #expect(plan.brokenClaims(on: cluster) == [])
         #expect(recount.accepts(plan.waves))
         guard !plan.waves.isEmpty else { return }
@@ -77,18 +77,18 @@ private struct NaivePlanner {
     var cluster: Cluster
 
     func plan() -> Plan {
-        let recount = NaiveRecount(cluster: cluster, maxOut: 1)
+        let recount = NaiveVerifier(cluster: cluster, maxOut: 1)
         var waves: [Wave] = []
         for node in cluster.nodes {
             let wave = wave(for: node.name, after: waves, recount)
             if let wave, recount.accepts(waves + [wave]) { waves.append(wave) }
         }
-        return Plan(waves, Campaign(purpose: .service), Policy(maxOut: .count(1)))
+        return Plan(waves, PlanRequest(purpose: .service), MaintenancePolicy(maxOut: .count(1)))
     }
 
-    private func wave(for node: String, after waves: [Wave], _ recount: NaiveRecount) -> Wave? {
+    private func wave(for node: String, after waves: [Wave], _ recount: NaiveVerifier) -> Wave? {
         var places = recount.places(after: waves)
-        var moves: [Move] = []
+        var moves: [PlannedMove] = []
         for pod in cluster.pods where places[pod.id] == node {
             let target = cluster.nodes.first { target in
                 target.name != node
@@ -96,7 +96,7 @@ private struct NaivePlanner {
             }
             guard let target else { return nil }
             places[pod.id] = target.name
-            moves.append(Move(pod: pod.id, from: node, to: target.name))
+            moves.append(PlannedMove(pod: pod.id, from: node, to: target.name))
         }
         let rounds = recount.rounds(for: moves.map(\.pod))
         return Wave(number: (waves.last?.number ?? 0) + 1, rounds: rounds, nodes: [node], moves: moves)
@@ -104,7 +104,7 @@ private struct NaivePlanner {
 }
 
 /// The rules again, for clusters where all pods are healthy and only CPU and pods are scarce.
-private struct NaiveRecount {
+private struct NaiveVerifier {
     var cluster: Cluster
     var maxOut: Int
 

@@ -8,7 +8,7 @@ struct VerifierSpreadTests {
         example.check()
     }
 
-    static func skewed(_ node: String, _ place: BrokenClaim.Domain) -> BrokenClaim {
+    static func skewed(_ node: String, _ place: PlanViolation.TopologyDomain) -> PlanViolation {
         refused("web-1", node, .spread(in: place, pods: 2, least: 0, maxSkew: 1))
     }
 

@@ -17,7 +17,7 @@ struct VerifierVolumeTests {
         _ name: String,
         to node: String = "w-5",
         _ volume: Volume?,
-        _ expected: BrokenClaim.TargetFault? = nil,
+        _ expected: PlanViolation.DestinationNodeViolation? = nil,
         change: @escaping PlacementCase.Change = { _ in }
     ) -> PlacementCase {
         PlacementCase(name, expected.map { [refused("db-1", node, $0)] } ?? []) {
@@ -48,7 +48,7 @@ struct VerifierVolumeTests {
         Volume(claim: data, binding: .bound(volume: "pv-1"), attachesToOneNode: true, isForOnePod: forOnePod)
     }
 
-    static func attached(_ node: String, by pod: String) -> BrokenClaim.TargetFault {
+    static func attached(_ node: String, by pod: String) -> PlanViolation.DestinationNodeViolation {
         .attachedVolume(data, by: shop(pod), node: node)
     }
 
@@ -119,7 +119,7 @@ struct VerifierHostPortTests {
     }
 
     @Test func `two pods that come together bind no port twice either`() {
-        func taken(_ pod: String, by other: String) -> BrokenClaim {
+        func taken(_ pod: String, by other: String) -> PlanViolation {
             refused(pod, "w-3", .hostPort(HostPort(port: 80), with: shop(other)))
         }
         moving("together", ["web-1": "w-1>w-3", "web-2": "w-2>w-3"]) {

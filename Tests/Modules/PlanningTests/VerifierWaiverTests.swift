@@ -5,18 +5,18 @@ import Testing
 
 struct VerifierWaiverTests {
     /// A scenario that one waiver makes right, and what the verifier says without it.
-    struct Case: Sendable, CustomTestStringConvertible {
+    struct WaiverCase: Sendable, CustomTestStringConvertible {
         var testDescription: String
         var rules: [Finding.Rule]
         var subjects: [String]
-        var without: BrokenClaim
+        var without: PlanViolation
         var build: PlacementCase.Change
 
         init(
             _ name: String,
             _ rules: [Finding.Rule],
             _ subjects: [String],
-            _ without: BrokenClaim,
+            _ without: PlanViolation,
             build: @escaping PlacementCase.Change
         ) {
             (testDescription, self.rules, self.subjects, self.without, self.build) = (
@@ -24,7 +24,7 @@ struct VerifierWaiverTests {
             )
         }
 
-        func claims(_ rule: Finding.Rule?, _ subject: String, expires: Int64 = 2000) -> [BrokenClaim] {
+        func claims(_ rule: Finding.Rule?, _ subject: String, expires: Int64 = 2000) -> [PlanViolation] {
             var scenario = rule.map { waived($0, subject, expires: expires) } ?? PlacementScenario()
             build(&scenario)
             return scenario.claims
@@ -47,11 +47,13 @@ struct VerifierWaiverTests {
         if isShared { scenario.add("backup-1", on: "w-4") { $0.claims = ["one"] } }
         scenario.builder.addBudget("web", app: "web", .maxUnavailable(.count(1)))
         scenario.drain(["w-1"], ["web-1": "w-1", "web-2": "w-3"], rounds: 2)
-        let beside = BrokenClaim.move(shop("web-1"), .waitsBeside(shop("web-2")), wave: 1)
+        let beside = PlanViolation.move(shop("web-1"), .waitsBeside(shop("web-2")), wave: 1)
         #expect(scenario.claims == (isShared ? [beside] : []))
     }
 
-    @Test(arguments: cases) func `a waiver lets pass what it names until it expires, and nothing else`(example: Case) {
+    @Test(arguments: cases) func `a waiver lets pass what it names until it expires, and nothing else`(
+        example: WaiverCase
+    ) {
         #expect(example.claims(nil, "").contains(example.without))
         for rule in example.rules {
             for subject in example.subjects {
@@ -70,25 +72,30 @@ struct VerifierWaiverTests {
 
     static let limits: [Finding.Rule] = [.impossibleBudget, .spentBudget, .unhealthyPods, .uncountedBudget]
 
-    static let cases: [Case] = [
-        Case("a budget of none", limits, ["shop/web"], overspent("shop/web", 1, of: 0)) {
+    static let cases: [WaiverCase] = [
+        WaiverCase("a budget of none", limits, ["shop/web"], overspent("shop/web", 1, of: 0)) {
             $0.add("web-1", on: "w-1")
             $0.builder.addBudget("web", app: "web", .maxUnavailable(.count(0)))
             $0.drain(["w-1"], ["web-1": "w-3"])
         },
-        Case("a default of none", limits, ["shop/web"], overspent("Deployment shop/web", 1, of: 0)) {
+        WaiverCase("a default of none", limits, ["shop/web"], overspent("Deployment shop/web", 1, of: 0)) {
             $0.policy.defaultBudget = .count(0)
             $0.builder.addWorkload("web", on: ["w-1"])
             $0.drain(["w-1"], ["web-1": "w-3"])
         },
-        Case("two budgets", [.twoBudgets], ["shop/web-1", "shop/web", "shop/all"], .move(web, bothBudgets, wave: 1)) {
+        WaiverCase(
+            "two budgets",
+            [.twoBudgets],
+            ["shop/web-1", "shop/web", "shop/all"],
+            .move(web, bothBudgets, wave: 1)
+        ) {
             $0.addUnderTwoBudgets()
         },
-        Case("a bare pod", [.barePod], ["shop/web-1", "w-1"], .move(web, .bare(node: "w-1"), wave: 1)) {
+        WaiverCase("a bare pod", [.barePod], ["shop/web-1", "w-1"], .move(web, .bare(node: "w-1"), wave: 1)) {
             $0.add("web-1", on: "w-1") { $0.owner = nil }
             $0.drain(["w-1"], ["web-1": "w-1"])
         },
-        Case(
+        WaiverCase(
             "a pod that waits for its own node while another of its budget leaves",
             [.pinnedPod, .noRoom, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort],
             ["shop/web-1"],
@@ -99,11 +106,11 @@ struct VerifierWaiverTests {
             $0.builder.addBudget("web", app: "web", .maxUnavailable(.count(2)))
             $0.drain(["w-1", "w-2"], ["web-1": "w-1", "web-2": "w-3"])
         },
-        Case("a node that is not Ready", [.nodeNotReady], ["w-1"], .node("w-1", .notReady, wave: 1)) {
+        WaiverCase("a node that is not Ready", [.nodeNotReady], ["w-1"], .node("w-1", .notReady, wave: 1)) {
             $0[node: "w-1"].ready = false
             $0.drain(["w-1"], [:])
         },
-        Case(
+        WaiverCase(
             "somebody's cordon",
             [.foreignCordon, .foreignWork],
             ["w-1"],
@@ -112,7 +119,7 @@ struct VerifierWaiverTests {
             $0[node: "w-1"].unschedulable = true
             $0.drain(["w-1"], [:])
         },
-        Case(
+        WaiverCase(
             "the majority of the control plane",
             [.controlPlaneQuorum],
             ["cp-2"],
@@ -126,7 +133,7 @@ struct VerifierWaiverTests {
 }
 
 private let web = shop("web-1")
-private let bothBudgets = BrokenClaim.MoveFault.twoBudgets([shop("all"), shop("web")])
+private let bothBudgets = PlanViolation.MoveViolation.twoBudgets([shop("all"), shop("web")])
 
 private func waived(_ rule: Finding.Rule, _ subject: String, expires: Int64 = 2000) -> PlacementScenario {
     var scenario = PlacementScenario()
@@ -139,7 +146,7 @@ struct VerifierWaivedMoveTests {
         example.check()
     }
 
-    static let caveat = Caveat.immovable(why: "its update has paused", fix: "finish it")
+    static let caveat = EvictionRisk.immovable(why: "its update has paused", fix: "finish it")
 
     static let cases: [PlacementCase] = [
         PlacementCase("each of two budgets must allow the eviction", overspent("shop/none", 1, of: 0)) {
@@ -205,10 +212,20 @@ struct VerifierWaivedMoveTests {
         scenario.drain(["w-1", "w-3"], ["web-1": "w-1", "web-2": "w-4"])
         #expect(scenario.claims == [])
         scenario.waves[0].moves[1].to = "w-2"
-        let late = BrokenClaim.TargetFault.spread(in: domain(zoneKey, "a"), pods: 2, least: 0, maxSkew: 1)
+        let late = PlanViolation.DestinationNodeViolation.spread(
+            in: domain(zoneKey, "a"),
+            pods: 2,
+            least: 0,
+            maxSkew: 1
+        )
         #expect(scenario.claims == [refused("web-1", "w-1", late)], "it could not come back")
         scenario.waves[0].moves[1].to = "w-5"
-        let fault = BrokenClaim.TargetFault.spread(in: domain(zoneKey, "c"), pods: 2, least: 0, maxSkew: 1)
+        let fault = PlanViolation.DestinationNodeViolation.spread(
+            in: domain(zoneKey, "c"),
+            pods: 2,
+            least: 0,
+            maxSkew: 1
+        )
         #expect(scenario.claims == [refused("web-2", "w-5", fault)])
     }
 
@@ -217,7 +234,7 @@ struct VerifierWaivedMoveTests {
         scenario[node: "w-1"].ready = false
         scenario.drain(["w-1"], [:])
         let verifier = scenario.verifier
-        let refused = [BrokenClaim.node("w-1", .notReady, wave: 1)]
+        let refused = [PlanViolation.node("w-1", .notReady, wave: 1)]
         #expect(verifier.brokenClaims(of: scenario.plan) == [])
         #expect(verifier.brokenClaims(of: scenario.plan, at: Instant(milliseconds: 2000)) == refused)
         let wave = scenario.waves[0]

@@ -31,42 +31,44 @@ struct OrderSignatureTests {
     }
 
     @Test func `people who sign by one pattern are told why they count as one`() {
-        #expect(OrderSignatures.doubt(about: ["*@vendor.example"]).contains("*@vendor.example counts as one person"))
-        #expect(OrderSignatures.doubt(about: ["kim@vendor.example"]).isEmpty)
+        #expect(
+            AgentOrderSignatures.doubt(about: ["*@vendor.example"]).contains("*@vendor.example counts as one person")
+        )
+        #expect(AgentOrderSignatures.doubt(about: ["kim@vendor.example"]).isEmpty)
     }
 
     @Test func `a signature counts here if it counts for ssh-keygen`() async throws {
         try await inFolder { folder in
             var keys: [String: String] = [:]
-            var text = SignedText(payload: Data("an order\n".utf8))
+            var text = SignedDocument(payload: Data("an order\n".utf8))
             for name in ["kim", "eve", "lee"] {
                 _ = try await Self.keygen("-q", "-t", "ed25519", "-N", "", "-C", name, "-f", "\(folder)/\(name)")
                 let key = try String(contentsOfFile: "\(folder)/\(name).pub", encoding: .utf8)
                 keys[name.uppercased()] = key.trimmingCharacters(in: .newlines)
-                text = try await OrderSignatures.sign(text, as: .order, with: "\(folder)/\(name)")
+                text = try await AgentOrderSignatures.sign(text, as: .order, with: "\(folder)/\(name)")
             }
-            let changed = SignedText(payload: Data("another order\n".utf8), signatures: text.signatures)
-            let asReport = try await OrderSignatures.sign(
-                SignedText(payload: text.payload),
+            let changed = SignedDocument(payload: Data("another order\n".utf8), signatures: text.signatures)
+            let asReport = try await AgentOrderSignatures.sign(
+                SignedDocument(payload: text.payload),
                 as: .report,
                 with: "\(folder)/kim"
             )
-            let broken = SignedText(
+            let broken = SignedDocument(
                 payload: text.payload,
                 signatures: text.signatures.map { $0.replacing("A", with: "B") }
             )
             // People see whose key it was, by the name that ssh-keygen gives it.
             let fingerprint = try await Self.keygen("-l", "-f", "\(folder)/kim.pub").split(separator: " ")[1]
-            #expect(OrderSignatures.strangers(of: changed).contains(fingerprint))
+            #expect(AgentOrderSignatures.strangers(of: changed).contains(fingerprint))
 
             let file = "\(folder)/signers"
             for (name, allowed) in Self.files {
                 let lines = allowed.lines.replacing(/KIM|LEE/) { keys[String($0.output)] ?? "" }
                 try Data(lines.utf8).write(to: URL(filePath: file))
-                #expect((AllowedSigners(lines) != nil) == allowed.isPlain, "\(name)")
+                #expect((AllowedSignersFile(lines) != nil) == allowed.isPlain, "\(name)")
                 for (text, isGood) in [(text, true), (changed, false), (asReport, false), (broken, false)] {
-                    let here = try await OrderSignatures.signers(of: text, as: .order, allowed: file)
-                    let there = try await OrderSignatures.signersByKeygen(of: text, as: .order, allowed: file)
+                    let here = try await AgentOrderSignatures.signers(of: text, as: .order, allowed: file)
+                    let there = try await AgentOrderSignatures.signersByKeygen(of: text, as: .order, allowed: file)
                     #expect(here == there && (isGood || here.isEmpty), "\(name)")
                 }
             }

@@ -12,13 +12,13 @@ struct OrderTests {
         Order(serial: serial, action: .run, cluster: cluster, notBefore: notBefore, notAfter: end, plan: "{}")
     }
 
-    private static func site(_ now: Instant = now, last: Int = 4, latest: Instant = now) -> Order.Circumstances {
-        Order.Circumstances(lastSerial: last, cluster: "c1", now: now, latest: latest)
+    private static func site(_ now: Instant = now, last: Int = 4, latest: Instant = now) -> Order.ValidationContext {
+        Order.ValidationContext(lastSerial: last, cluster: "c1", now: now, latest: latest)
     }
 
     @Test func `an order is followed once, in its time, and on its own cluster`() throws {
         try Self.order().check(Self.site())
-        let refused: [(Order, Order.Circumstances, String)] = [
+        let refused: [(Order, Order.ValidationContext, String)] = [
             (Self.order(serial: 4), Self.site(), "was used already"),
             (Self.order(serial: 3), Self.site(), "was used already"),
             (Self.order(cluster: "c2"), Self.site(), "is for another cluster"),
@@ -27,7 +27,7 @@ struct OrderTests {
             (Self.order(), Self.site(latest: Self.now + .seconds(3600)), "set it right"),
         ]
         for (order, site, reason) in refused {
-            let refusal = #expect(throws: OrderRefusal.self) { try order.check(site) }
+            let refusal = #expect(throws: AgentOrderRejectedError.self) { try order.check(site) }
             #expect(refusal?.description.contains(reason) == true, "\(reason): \(refusal?.description ?? "")")
         }
     }
@@ -39,16 +39,16 @@ struct OrderTests {
         var order = Order(serial: 4, action: action, cluster: "c1", notAfter: Self.now + .seconds(-1))
         try order.check(Self.site(latest: Self.now + .seconds(3600)))
         order.cluster = "c2"
-        #expect(throws: OrderRefusal.self) { try order.check(Self.site()) }
+        #expect(throws: AgentOrderRejectedError.self) { try order.check(Self.site()) }
     }
 
-    private static func signed(_ serial: Int, _ action: Order.Action) throws -> (Order, SignedText) {
+    private static func signed(_ serial: Int, _ action: Order.Action) throws -> (Order, SignedDocument) {
         let order = Order(serial: serial, action: action, cluster: "c1", notAfter: end)
-        return (order, try SignedText(order))
+        return (order, try SignedDocument(order))
     }
 
     @Test func `an order that only stops is followed once, and never against newer work`() throws {
-        var record = try AgentRecord.read(from: "/nowhere/agent.json")
+        var record = try AgentState.read(from: "/nowhere/agent.json")
         for (order, text) in try [Self.signed(3, .maintain), Self.signed(5, .resume), Self.signed(7, .check)] {
             record.take(order, text)
         }
@@ -70,10 +70,10 @@ struct OrderTests {
         let (last, text) = try Self.signed(4, .abort)
         let file = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
         defer { try? FileManager.default.removeItem(at: file) }
-        var older = AgentRecord()
+        var older = AgentState()
         (older.serial, older.taken) = (4, text.digest)
         try older.write(to: file.path)
-        let record = try AgentRecord.read(from: file.path)
+        let record = try AgentState.read(from: file.path)
         let (earlier, other) = (try Self.signed(3, .pause), try Self.signed(4, .pause))
         #expect(!record.awaits(stop: last, text, standing: nil))
         #expect(!record.awaits(stop: earlier.0, earlier.1, standing: nil))
@@ -91,12 +91,12 @@ struct OrderTests {
     }
 
     @Test func `signatures stand below the text, and nothing else may`() throws {
-        var text = try SignedText(Self.order())
+        var text = try SignedDocument(Self.order())
         for name in ["one", "two"] { text.add("-----BEGIN SSH SIGNATURE-----\n\(name)\n-----END SSH SIGNATURE-----") }
-        let again = try SignedText(file: text.file)
+        let again = try SignedDocument(file: text.file)
         #expect(again == text && again.signatures.count == 2)
         #expect(try again.read(Order.self) == Self.order())
-        #expect(throws: OrderRefusal.self) { try SignedText(file: text.file + Data("more".utf8)) }
-        #expect(throws: OrderRefusal.self) { try SignedText(payload: Data("{".utf8)).read(Order.self) }
+        #expect(throws: AgentOrderRejectedError.self) { try SignedDocument(file: text.file + Data("more".utf8)) }
+        #expect(throws: AgentOrderRejectedError.self) { try SignedDocument(payload: Data("{".utf8)).read(Order.self) }
     }
 }

@@ -14,13 +14,13 @@ struct SiteMaintenanceTests {
 
     /// A site with the entry `x1`, whose windows have ended so, each with this many nodes done.
     private static func report(
-        _ windows: [(WindowOutcome.Result, Int)] = [(.done, 4)],
+        _ windows: [(MaintenanceWindowOutcome.Result, Int)] = [(.done, 4)],
         change: (inout MaintenanceRecord) -> Void = { _ in }
     ) -> SiteReport {
         var record = MaintenanceRecord()
         (record.accountedUntil, record.lastSuccess) = (["x1": now], ["x1": lastWeek])
         record.outcomes = windows.map {
-            WindowOutcome(maintenance: "x1", closing: now, at: now, result: $0, text: "w-7", nodesDone: $1)
+            MaintenanceWindowOutcome(maintenance: "x1", closing: now, at: now, result: $0, text: "w-7", nodesDone: $1)
         }
         change(&record)
         var report = SiteReport(
@@ -32,7 +32,7 @@ struct SiteMaintenanceTests {
             identity: "i",
             serial: 3
         )
-        (report.standing, report.maintenance) = (3, ReportedMaintenance(record))
+        (report.standing, report.maintenance) = (3, MaintenanceStatusReport(record))
         return report
     }
 
@@ -56,7 +56,7 @@ struct SiteMaintenanceTests {
         return report { $0.open = ["x1": window] }
     }
 
-    private static let notice = MaintenanceNotice(event: "blocked", at: now, text: "w-7")
+    private static let notice = PendingHookNotification(event: "blocked", at: now, text: "w-7")
 
     private static let cases: [(report: SiteReport, state: String, line: String)] = [
         (report(), "good", "x1: last window: done; last success: \(lastWeek)"),
@@ -89,13 +89,15 @@ struct SiteMaintenanceTests {
         state: String,
         line: String
     ) throws {
-        let entries = SiteEntry.all([try SignedText(report).read(SiteReport.self)], now: Self.now)
+        let entries = SiteStatus.all([try SignedDocument(report).read(SiteReport.self)], now: Self.now)
         #expect(entries.map(\.state.word) == [state])
         let json = String(decoding: try JSONEncoder().encode(entries), as: UTF8.self)
-        let table = SiteTable(entries, now: Self.now).text(width: 200, color: false)
-        for text in [table, SitePage(entries, now: Self.now).text, json] { #expect(text.contains(line), "\(text)") }
-        let korean = SitePage(entries, now: Self.now, language: .ko).text
-        #expect(PageWords.english(in: korean, names: []).isEmpty)
+        let table = SitesTableRenderer(entries, now: Self.now).text(width: 200, color: false)
+        for text in [table, SitesHTMLRenderer(entries, now: Self.now).text, json] {
+            #expect(text.contains(line), "\(text)")
+        }
+        let korean = SitesHTMLRenderer(entries, now: Self.now, language: .ko).text
+        #expect(UntranslatedWordFinder.english(in: korean, names: []).isEmpty)
     }
 
     @Test func `only the reason of a trouble can take a name from the site`() throws {
@@ -103,16 +105,16 @@ struct SiteMaintenanceTests {
             record.notices = [Self.notice]
             record.served = ["x1": ["w-7"]]
         }
-        #expect(!String(decoding: try SignedText(report).file, as: UTF8.self).contains("w-7"))
+        #expect(!String(decoding: try SignedDocument(report).file, as: UTF8.self).contains("w-7"))
     }
 
     @Test func `the failure of an entry that was revoked needs nobody`() {
         let report = Self.report([(.failed, 0)]) { $0.accountedUntil = [:] }
-        #expect(SiteEntry([report], now: Self.now)?.troubles == [])
+        #expect(SiteStatus([report], now: Self.now)?.troubles == [])
     }
 
     @Test func `the days until the certificate ends count from now`() {
         let report = Self.changed { $0.certificateEnds = Self.now + .seconds(100 * 86_400) }
-        #expect(SiteEntry([report], now: Self.now + .seconds(60))?.certificateDaysLeft == 99)
+        #expect(SiteStatus([report], now: Self.now + .seconds(60))?.certificateDaysLeft == 99)
     }
 }

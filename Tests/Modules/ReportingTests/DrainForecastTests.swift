@@ -5,27 +5,34 @@ import Testing
 
 /// What `drain --dry-run` says of each pod.
 struct DrainForecastTests {
-    struct Case: Sendable, CustomTestStringConvertible {
+    struct EvictionReasonCase: Sendable, CustomTestStringConvertible {
         var testDescription: String
         var allowed = 0
-        var keeper: DisruptionBudget.Keeper?
+        var keeper: DisruptionBudget.ManagingOperator?
         var isReady = true
         var reason: String
     }
 
     static let cases = [
-        Case(testDescription: "room", allowed: 1, reason: "within budget db/pg, which allows 1 now"),
-        Case(
+        EvictionReasonCase(testDescription: "room", allowed: 1, reason: "within budget db/pg, which allows 1 now"),
+        EvictionReasonCase(
             testDescription: "an operator's budget",
-            keeper: DisruptionBudget.Keeper(name: "CloudNativePG", deed: "lets another instance take over"),
+            keeper: DisruptionBudget.ManagingOperator(name: "CloudNativePG", deed: "lets another instance take over"),
             reason: "budget db/pg belongs to CloudNativePG, which lets another instance take over"
         ),
-        Case(testDescription: "a broken pod", isReady: false, reason: "is not ready: budget db/pg lets such a pod go"),
-        Case(testDescription: "a budget that is yet to be counted", reason: "once budget db/pg allows it"),
+        EvictionReasonCase(
+            testDescription: "a broken pod",
+            isReady: false,
+            reason: "is not ready: budget db/pg lets such a pod go"
+        ),
+        EvictionReasonCase(
+            testDescription: "a budget that is yet to be counted",
+            reason: "once budget db/pg allows it"
+        ),
     ]
 
     @Test(arguments: cases)
-    func `a pod that may leave is told with what its budget makes of that`(_ example: Case) {
+    func `a pod that may leave is told with what its budget makes of that`(_ example: EvictionReasonCase) {
         var pod = Pod(id: PodID(namespace: "db", name: "pg-1"), labels: ["app": "pg"], node: "w-1")
         (pod.ready, pod.owner) = (example.isReady, OwnerReference(kind: "Cluster", name: "pg"))
         let budget = DisruptionBudget(
@@ -43,7 +50,7 @@ struct DrainForecastTests {
     /// - Parameter places: where the first pods go from w-1, in as many rounds.
     private static func text(_ pods: [Pod], _ budgets: [DisruptionBudget] = [], movingTo places: [String]) -> String {
         let nodes = ["w-1", "w-2"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
-        let moves = zip(pods, places).map { Move(pod: $0.id, from: "w-1", to: $1) }
+        let moves = zip(pods, places).map { PlannedMove(pod: $0.id, from: "w-1", to: $1) }
         let plan = Plan([Wave(number: 1, rounds: moves.count, nodes: ["w-1"], moves: moves)], of: .handDrain)
         return DrainForecast(plan, for: "w-1", in: Cluster(nodes: nodes, pods: pods, budgets: budgets)).text
     }

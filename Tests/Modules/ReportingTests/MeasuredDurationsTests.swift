@@ -7,8 +7,8 @@ import Testing
 struct MeasuredDurationsTests {
     private let defaults = DurationEstimates()
 
-    private func node(_ name: String, drain: Double, service: Double, recovery: Double = 0) -> Report.Node {
-        Report.Node(
+    private func node(_ name: String, drain: Double, service: Double, recovery: Double = 0) -> SingleRunReport.Node {
+        SingleRunReport.Node(
             node: name,
             wave: 1,
             state: .recovered,

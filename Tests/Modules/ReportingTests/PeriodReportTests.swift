@@ -8,45 +8,45 @@ import Testing
 /// The figures of the whole of `PeriodStory` stand in `Golden/period.json`.
 struct PeriodReportTests {
     @Test func `a report about one node has the node's own figures, also of a run`() throws {
-        let report = PeriodStory.report(about: .node("worker-2"))
+        let report = PeriodFixture.report(about: .node("worker-2"))
         #expect(report.nodes.map(\.node) == ["worker-2"] && report.workloads.isEmpty && report.objectives.isEmpty)
         #expect(report.totals.secondsDown == 30 && report.changes.services == 1)
         let run = try #require(report.runs.first)
         #expect(run.services.map(\.node) == ["worker-2"])
         #expect(run.evictions == 0 && run.refusals == 0 && run.movesPerPod == nil)
-        let first = PeriodStory.report(about: .node("worker-1.rack-3.example.internal")).runs.first
+        let first = PeriodFixture.report(about: .node("worker-1.rack-3.example.internal")).runs.first
         #expect(first?.evictions == 2 && first?.refusals == 1)
     }
 
     @Test func `a report about some workloads counts the evictions of their pods, and the services of all nodes`() {
-        let report = PeriodStory.report(about: .workloads { $0.name == "db" })
+        let report = PeriodFixture.report(about: .workloads { $0.name == "db" })
         #expect(report.workloads.map(\.workload) == ["shop/db"] && report.nodes.isEmpty && report.objectives.count == 1)
         #expect(report.runs.first?.evictions == 1 && report.runs.first?.refusals == 0)
-        #expect(report.changes == PeriodStory.whole.changes)
+        #expect(report.changes == PeriodFixture.whole.changes)
     }
 
     @Test func `a period that ends in the future ends now`() {
-        let report = PeriodReport([GoldenTests.felt], watch: PeriodStory.watch, on: .seconds(-43_200, 400_000))
+        let report = PeriodReport([ReportGoldenTests.felt], watch: PeriodFixture.watch, on: .seconds(-43_200, 400_000))
         #expect(report.period.seconds == 86_400 && report.workload(.web)?.figures.secondsObserved == 79_200)
     }
 
     @Test func `a period before anything was seen has no figures`() {
-        let report = PeriodReport([GoldenTests.felt], watch: PeriodStory.watch, on: .seconds(-90_000, -80_000))
+        let report = PeriodReport([ReportGoldenTests.felt], watch: PeriodFixture.watch, on: .seconds(-90_000, -80_000))
         #expect(report.workloads.isEmpty && report.nodes.isEmpty && report.runs.isEmpty)
         #expect(report.totals.availability == nil && report.totals.mttr == nil)
         #expect(report.observation.secondsUnobserved == 10_000)
     }
 
     @Test func `a run that was killed and never resumed had ended before the next one began`() {
-        var next = Story([510: .cordon, 600: .uncordon, 601: .finished])
-        (next.run.id, next.run.startedAt) = ("r-2", Story.at(500))
-        let report = PeriodReport([Story([1: .cordon, 21: .drain]), next])
+        var next = TestJournal([510: .cordon, 600: .uncordon, 601: .finished])
+        (next.run.id, next.run.startedAt) = ("r-2", TestJournal.at(500))
+        let report = PeriodReport([TestJournal([1: .cordon, 21: .drain]), next])
         #expect(report.node()?.secondsOutOfService == 110)
         #expect(report.runs.map(\.seconds) == [21, 101] && report.runs.map(\.state) == [.crashed, .finished])
     }
 
     @Test func `runs that overlap count no second twice`() {
-        var first = Story([1: .cordon, 20: .uncordon, 30: .finished])
+        var first = TestJournal([1: .cordon, 20: .uncordon, 30: .finished])
         first.workload(.database, of: 1, [0: 1, 5: 0, 15: 1])
         var second = first
         second.run.id = "r-2"
@@ -57,16 +57,16 @@ struct PeriodReportTests {
     }
 
     @Test func `a workload that was deleted and made again is not down between`() throws {
-        let watch = WatchRecord([.web: .steps((-40_000, 2, 2), (0, 0, 0), (100, 0, 2), (130, 2, 2))])
+        let watch = RecordedClusterHealth([.web: .steps((-40_000, 2, 2), (0, 0, 0), (100, 0, 2), (130, 2, 2))])
         let web = try #require(PeriodReport(watch: watch).workload(.web)).figures
         #expect(web.secondsDown == 30 && web.secondsObserved == 83_200)
     }
 
     @Test func `a workload that is gone is not up for the rest of the period`() throws {
-        var watch = WatchRecord([.database: .steps((-50_000, 1, 1))])
+        var watch = RecordedClusterHealth([.database: .steps((-50_000, 1, 1))])
         watch.workloads[.web] = .steps((-43_200, 0, 2), (-42_200, 2, 2), (-41_200, 0, 0))
         (watch.nodes["w-1"], watch.zones) = (.steps((-43_200, 0, 1), (-42_200, 1, 1), (-41_200, 0, 0)), ["w-1": "a"])
-        let report = PeriodReport(watch: watch, objectives: [PeriodStory.objective])
+        let report = PeriodReport(watch: watch, objectives: [PeriodFixture.objective])
         let web = try #require(report.workload(.web)?.figures)
         #expect(web.secondsObserved == 2000 && web.availability == 0.5 && web.coverage == 1 && web.mttr == 1000)
         #expect(abs((report.totals.availability ?? 0) - 87_400.0 / 88_400) < 1e-12)
@@ -75,7 +75,9 @@ struct PeriodReportTests {
     }
 
     @Test func `what is gone, or wants no pod all the time, has no part in a period`() {
-        var watch = WatchRecord([.web: .steps((-50_000, 2, 2), (-45_000, 0, 0)), .database: .steps((-50_000, 0, 1))])
+        var watch = RecordedClusterHealth([
+            .web: .steps((-50_000, 2, 2), (-45_000, 0, 0)), .database: .steps((-50_000, 0, 1)),
+        ])
         watch.nodes["old"] = .steps((-50_000, 1, 1), (-45_000, 0, 0))
         let report = PeriodReport(watch: watch)
         #expect(report.workloads.map(\.workload) == ["shop/db"] && report.totals.availability == 0)
@@ -91,21 +93,21 @@ struct PeriodReportTests {
             "same": .steps((0, 1, 1), (130, 0, 0), (400, 1, 1)).countingAbsence,
         ]
         let time = Interval.seconds(0, 1000)
-        let report = PeriodReport(watch: WatchRecord([:], nodes: nodes).seen(in: time), on: time, now: 1000)
+        let report = PeriodReport(watch: RecordedClusterHealth([:], nodes: nodes).seen(in: time), on: time, now: 1000)
         #expect(report.nodes.map(\.node) == ["new", "old", "same"])
         #expect(report.nodes.map(\.figures.secondsDown) == [20, 30, 270])
         #expect(report.nodes.map(\.figures.outages) == [1, 1, 1] && report.node("new")?.figures.secondsObserved == 600)
     }
 
     @Test func `a budget counts from the moment on at which it was made`() {
-        var story = Story([100: .finished])
+        var story = TestJournal([100: .finished])
         story.workload(.web, of: 3, [0: 1])
         story.budget(.web, over: [.web], of: 2, [50: 1, 60: 2])
         #expect(PeriodReport([story]).workload(.web)?.figures.secondsBelowBudget == 10)
     }
 
     @Test func `a workload that was never seen to recover has no time to repair, and is named`() {
-        let watch = WatchRecord([.web: .steps((-50_000, 3, 3), (0, 0, 3))]).seen(in: .seconds(-43_200, 60))
+        let watch = RecordedClusterHealth([.web: .steps((-50_000, 3, 3), (0, 0, 3))]).seen(in: .seconds(-43_200, 60))
         let report = PeriodReport(watch: watch)
         #expect(report.totals.secondsDown == 60 && report.totals.mttr == nil)
         #expect(report.table.contains("\nstill down when last seen: shop/web\n"))
@@ -115,13 +117,13 @@ struct PeriodReportTests {
     @Test func `a workload that changes too often for a chart is drawn coarser, and to the end`() throws {
         let blips: [(Double, Int, Int)] = (0..<3000).map { (Double($0) * 10, $0 % 2, 1) }
         let day: [(Double, Int, Int)] = [(-50_000, 1, 1)] + blips + [(30_000, 1, 1)]
-        let report = PeriodReport(watch: WatchRecord([.web: .steps(day)]))
+        let report = PeriodReport(watch: RecordedClusterHealth([.web: .steps(day)]))
         let web = try #require(report.workload(.web))
         let steps = try #require(web.readiness)
         #expect(web.readinessJoined == true && steps.count < 2000 && steps.first?.healthy == 1)
         // No part without an outage among the blips, and none after them. What is drawn as down was so only at times.
         #expect(steps.dropFirst().dropLast().allSatisfy { $0.healthy == 0 && $0.atTimes == true })
-        #expect(steps.last?.healthy == 1 && steps.last?.at == Story.at(30_000).description)
+        #expect(steps.last?.healthy == 1 && steps.last?.at == TestJournal.at(30_000).description)
         #expect(steps.last?.atTimes == nil)
         let page = report.page()
         #expect(page.contains("<title>At times down</title>") && !page.contains("<title>Down</title>"))
@@ -137,7 +139,9 @@ struct PeriodReportTests {
         (false, "2 workloads", "No workload was down or below a budget."),
     ])
     func `workloads without data are not among those that stayed healthy`(isFelt: Bool, count: String, words: String) {
-        var watch = WatchRecord([.database: .steps((-50_000, 1, 1)).lost(at: -45_000), .web: .steps((-50_000, 3, 3))])
+        var watch = RecordedClusterHealth([
+            .database: .steps((-50_000, 1, 1)).lost(at: -45_000), .web: .steps((-50_000, 3, 3)),
+        ])
         let cart: [(Double, Int, Int)] = isFelt ? [(-50_000, 1, 1), (0, 0, 1), (9, 1, 1)] : [(-50_000, 1, 1)]
         watch.workloads[.deployment("cart")] = .steps(cart)
         let report = PeriodReport(watch: watch)
@@ -147,35 +151,35 @@ struct PeriodReportTests {
     }
 
     @Test func `a kind without replicas has data as long as its budget was seen`() {
-        var watch = WatchRecord([:])
+        var watch = RecordedClusterHealth([:])
         (watch.budgets, watch.selections) = ([.web: .steps((-50_000, 2, 2))], [.web: [.agent]])
         let text = PeriodReport(watch: watch).table
         #expect(text.contains("\n1 workload stayed healthy\n") && !text.contains("no data of"), "\(text)")
     }
 }
 
-struct ObjectiveTests {
+struct ObjectiveReportTests {
     @Test func `of a promise that nobody has watched it is not said that it was kept`() throws {
-        let report = PeriodReport(probes: [], on: .seconds(0, 900), now: 1000, objectives: [PeriodStory.objective])
+        let report = PeriodReport(probes: [], on: .seconds(0, 900), now: 1000, objectives: [PeriodFixture.objective])
         let objective = try #require(report.objectives.first)
         #expect(objective.kept == nil && objective.availability == nil)
     }
 
     @Test(arguments: [(0.05, nil as Bool?), (0.95, true)])
     func `a promise was kept only if most of the time was seen`(seen: Double, kept: Bool?) {
-        var watch = WatchRecord([.web: .steps((0, 3, 3)).lost(at: 86_400 * seen)])
+        var watch = RecordedClusterHealth([.web: .steps((0, 3, 3)).lost(at: 86_400 * seen)])
         watch.spans = [.seconds(0, 86_400 * seen)]
-        let promises = [PeriodStory.objective]
+        let promises = [PeriodFixture.objective]
         let report = PeriodReport(watch: watch, probes: [], on: .seconds(0, 86_400), now: 86_400, objectives: promises)
         #expect(report.objectives.map(\.kept) == [kept])
     }
 
     @Test func `a workload allows downtime only for the time in which it was there`() throws {
-        var watch = WatchRecord([.web: .steps((-50_000, 3, 3), (42_000, 0, 3), (42_100, 3, 3))])
+        var watch = RecordedClusterHealth([.web: .steps((-50_000, 3, 3), (42_000, 0, 3), (42_100, 3, 3))])
         for start in stride(from: 0.0, to: 20_000, by: 1000) {
             watch.workloads[.deployment("preview-\(Int(start))")] = .steps((start, 1, 1), (start + 3600, 0, 0))
         }
-        let objective = try #require(PeriodReport(watch: watch, objectives: [PeriodStory.objective]).objectives.first)
+        let objective = try #require(PeriodReport(watch: watch, objectives: [PeriodFixture.objective]).objectives.first)
         let time: Double = 86_400 + 20 * 3600
         #expect(objective.workloads.count == 21 && objective.kept == false)
         #expect(abs(objective.counted.secondsAllowed - time * 0.0005) < 0.01)
@@ -187,11 +191,11 @@ struct ObjectiveTests {
     /// The outage is in seconds 0 to 1000, the objective speaks of the hour before second 43,200.
     @Test(arguments: [(-43_200.0, -43_200.0, false), (20_000, 20_000, true), (43_100, 39_600, true)])
     func `a period longer than the window is judged as a whole`(start: Double, from: Double, kept: Bool) throws {
-        let watch = WatchRecord([.web: .steps((-50_000, 3, 3), (0, 0, 3), (1000, 3, 3))])
+        let watch = RecordedClusterHealth([.web: .steps((-50_000, 3, 3), (0, 0, 3), (1000, 3, 3))])
         let hour = NamedObjective("shop", 0.999, over: 3600)
         let report = PeriodReport(watch: watch, on: .seconds(start, 43_200), objectives: [hour])
         let objective = try #require(report.objectives.first)
-        #expect(objective.from == Story.at(from).description && objective.kept == kept)
+        #expect(objective.from == TestJournal.at(from).description && objective.kept == kept)
         #expect(objective.burnRates.map(\.rate) == [0])
     }
 
@@ -202,7 +206,9 @@ struct ObjectiveTests {
         }
         let terms = [(0.999, 30, true), (0.99, 30, true), (0.999, 7, true), (0.999, 30, false), (0.999, 30, true)]
         let promises = terms.map { NamedObjective("shop", $0, over: $1 * 86_400, countsPlanned: $2) }
-        let text = PeriodMetrics.render(PeriodReport(watch: PeriodStory.watch, probes: probes, objectives: promises))
+        let text = PeriodMetricsRenderer.render(
+            PeriodReport(watch: PeriodFixture.watch, probes: probes, objectives: promises)
+        )
         let series = text.split(separator: "\n").filter { !$0.hasPrefix("#") }.compactMap {
             $0.split(separator: "} ").first
         }

@@ -5,34 +5,36 @@ import TestSupport
 import Testing
 
 struct PeriodSchemaTests {
-    private let schema: JSON
+    private let schema: TestJSON
 
-    init() throws { schema = try JSON(file: Project.file("docs/period-report.schema.json")) }
+    init() throws { schema = try TestJSON(file: Project.file("docs/period-report.schema.json")) }
 
     @Test func `a period's JSON is what the schema says`() throws {
-        #expect(faults(try JSON(file: Golden.folder().appending(path: "period.json")), schema, at: "report") == [])
+        #expect(
+            faults(try TestJSON(file: GoldenFile.folder().appending(path: "period.json")), schema, at: "report") == []
+        )
     }
 
     @Test func `the schema knows the control plane's probe and a crashed run`() throws {
-        var story = Story()
+        var story = TestJournal()
         story.isAtWork = false
         let id = ProbeID(workload: "", name: "control plane", source: "api", interval: .seconds(5))
         let report = PeriodReport([story], probes: [ProbeRecord(id, sources: [[.up(0, 60)]])], now: 60)
         #expect(report.controlPlane != nil && report.runs.map(\.state) == [.crashed])
-        #expect(faults(try JSON(of: report), schema, at: "report") == [])
+        #expect(faults(try TestJSON(of: report), schema, at: "report") == [])
     }
 
     @Test func `the schema knows the notices of steps`() throws {
         let report = PeriodReport([StepNoticeTests.story])
         #expect(report.runs.first?.notices?.count == 2)
-        #expect(faults(try JSON(of: report), schema, at: "report") == [])
+        #expect(faults(try TestJSON(of: report), schema, at: "report") == [])
     }
 
     @Test func `the schema finds what is missing, unknown or of another type`() {
         #expect(faults(.object(["cluster": .number(1), "x": .null]), schema, at: "r").count > 3)
     }
 
-    private func faults(_ value: JSON, _ part: JSON, at path: String) -> [String] {
+    private func faults(_ value: TestJSON, _ part: TestJSON, at path: String) -> [String] {
         if case .string(let reference) = part["$ref"] {
             return faults(value, schema["$defs"][String(reference.split(separator: "/").last ?? "")], at: path)
         }

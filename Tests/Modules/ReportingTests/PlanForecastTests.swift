@@ -21,9 +21,11 @@ struct PlanForecastTests {
     /// The pods of these nodes move to another one, but those that stay; of the limited workloads one at a time.
     private func wave(_ nodes: [String], rounds: Int = 1, stay: WorkloadID? = nil, limit: [WorkloadID] = []) -> Wave {
         let moves = nodes.flatMap { node in
-            cluster.pods(on: node).map { Move(pod: $0.id, from: node, to: $0.workload == stay ? node : "n-9") }
+            cluster.pods(on: node).map { PlannedMove(pod: $0.id, from: node, to: $0.workload == stay ? node : "n-9") }
         }
-        let budgets = limit.map { BudgetUse(budget: "\($0)", evictions: 1, allowed: 1, isDefault: true) }
+        let budgets = limit.map {
+            WaveDisruptionBudgetUsage(budget: "\($0)", evictions: 1, allowed: 1, isDefault: true)
+        }
         return Wave(number: nodes[0] == "n-1" ? 1 : 2, rounds: rounds, nodes: nodes, moves: moves, budgets: budgets)
     }
 
@@ -51,10 +53,10 @@ struct PlanForecastTests {
     }
 
     @Test func `an objective's budget is that of all its workloads, and none where maintenance is excluded`() throws {
-        func expected(_ planned: Bool, _ matches: @escaping @Sendable (WorkloadID) -> Bool) -> ExpectedBudget? {
-            let objective = Objective(availability: 0.99, window: .seconds(10_000), countsPlanned: planned)
+        func expected(_ planned: Bool, _ matches: @escaping @Sendable (WorkloadID) -> Bool) -> ErrorBudgetForecast? {
+            let objective = AvailabilityObjective(availability: 0.99, window: .seconds(10_000), countsPlanned: planned)
             let named = NamedObjective(name: "all", objective: objective, matches: matches)
-            return ExpectedBudget(named, forecast(wave(["n-2"])), in: cluster)
+            return ErrorBudgetForecast(named, forecast(wave(["n-2"])), in: cluster)
         }
         let counted = try #require(expected(true) { _ in true })
         #expect(counted.workloads == ["shop/solo", "shop/web"] && counted.downWorkloads == ["shop/solo"])

@@ -19,10 +19,10 @@ struct PlannedOutageTests {
     }
 
     @Test func `whatever else fails amid a campaign, planned and unplanned downtime are told apart`() throws {
-        for seed in 0..<UInt64(Thoroughness.cases(300, of: 1000)) {
+        for seed in 0..<UInt64(TestThoroughness.cases(300, of: 1000)) {
             var random = SplitMix(seed: seed)
             // Some node is out of service all the time.
-            var story = Story([1: .cordon])
+            var story = TestJournal([1: .cordon])
             var downtime: [WorkloadID: [Double]] = [:]
             for id in [WorkloadID.database, .web] {
                 story.workload(id, of: 1, [0: 1])
@@ -46,16 +46,16 @@ struct PlannedOutageTests {
     }
 
     @Test(arguments: [
-        (Event?.some(.eviction(of: "db-0")), true), (.end(of: "db-0"), true), (nil, true),
+        (RunEvent?.some(.eviction(of: "db-0")), true), (.end(of: "db-0"), true), (nil, true),
         (.refusal(of: "db-0"), false),
     ])
     func `an outage counts from the request for the eviction, unless that was refused`(
-        answer: Event?,
+        answer: RunEvent?,
         isPlanned: Bool
     ) throws {
-        var story = Story([1: .cordon])
+        var story = TestJournal([1: .cordon])
         let pod = PodID(namespace: "shop", name: "db-0")
-        story.evictionRequests = [EvictionRequest(node: "w-1", pod: pod, uid: "db-0", at: Story.at(10))]
+        story.evictionRequests = [EvictionRequest(node: "w-1", pod: pod, uid: "db-0", at: TestJournal.at(10))]
         if let answer { story.add([40: answer]) }
         story.workload(.database, of: 1, [0: 1, 11: 0, 23: 1, 300: 0, 307: 1])
         let workload = try #require(PeriodReport([story]).workload(.database))
@@ -68,11 +68,11 @@ struct PlannedOutageTests {
     /// Seconds down, planned and not, where the run moves `db-0` in second 2.
     private func down(
         _ steps: (Double, Int, Int)...,
-        then later: Story.Script = [4: .end(of: "db-0"), 43: .uncordon, 5000: .finished]
+        then later: TestJournal.TimedEvents = [4: .end(of: "db-0"), 43: .uncordon, 5000: .finished]
     ) -> [Double]? {
-        var story = Story([1: .cordon, 2: .eviction(of: "db-0")])
+        var story = TestJournal([1: .cordon, 2: .eviction(of: "db-0")])
         story.add(later)
-        let report = PeriodReport([story], watch: WatchRecord([.database: .steps(steps)]))
+        let report = PeriodReport([story], watch: RecordedClusterHealth([.database: .steps(steps)]))
         return report.workload(.database)?.figures.plannedAndNot
     }
 
@@ -81,7 +81,7 @@ struct PlannedOutageTests {
     }
 
     @Test func `a move ends with the new pod, also if the old one takes long to end`() {
-        let later: Story.Script = [800: .end(of: "db-0"), 900: .uncordon, 901: .finished]
+        let later: TestJournal.TimedEvents = [800: .end(of: "db-0"), 900: .uncordon, 901: .finished]
         #expect(down((-50_000, 1, 1), (3, 0, 1), (20, 1, 1), (100, 0, 1), (700, 1, 1), then: later) == [17, 600])
     }
 
@@ -97,7 +97,9 @@ struct PlannedOutageTests {
     }
 
     @Test func `while a run is halted, it works on no node`() {
-        let later: Story.Script = [4: .end(of: "db-0"), 20: .halt, 4000: .resumed, 4010: .uncordon, 4011: .finished]
+        let later: TestJournal.TimedEvents = [
+            4: .end(of: "db-0"), 20: .halt, 4000: .resumed, 4010: .uncordon, 4011: .finished,
+        ]
         #expect(down((-50_000, 3, 3), (2, 2, 3), (2000, 0, 3), (2060, 2, 3), then: later) == [0, 60])
     }
 
@@ -122,12 +124,12 @@ struct PlannedOutageTests {
     /// - Parameter workloads: are down for ten seconds after the eviction.
     private func report(moving pod: String, _ workloads: [String]) -> PeriodReport {
         // A Deployment without pods, as one is that only lends its template to a Rollout.
-        var watch = WatchRecord([.web: .steps((-50_000, 0, 0))])
+        var watch = RecordedClusterHealth([.web: .steps((-50_000, 0, 0))])
         for id in workloads.compactMap({ WorkloadID($0) }) {
             watch.workloads[id] = .steps((-50_000, 1, 1), (2, 0, 1), (12, 1, 1))
         }
         return PeriodReport(
-            [Story([0: .cordon, 1: .eviction(of: pod), 3: .end(of: pod), 20: .finished])],
+            [TestJournal([0: .cordon, 1: .eviction(of: pod), 3: .end(of: pod), 20: .finished])],
             watch: watch
         )
     }
@@ -149,11 +151,11 @@ struct PlannedOutageTests {
     ])
     func `an outage of the API is planned only while a node of it or etcd is out`(name: String, planned: Double) {
         let pod = PodID(namespace: "kube-system", name: "\(name)-w-1")
-        var story = Story([0: .measured(node: "w-1", fitness: NodeFitness(staticPods: [pod]))])
+        var story = TestJournal([0: .measured(node: "w-1", fitness: NodeReadiness(staticPods: [pod]))])
         story.service(from: 1)
         story.add([50: .finished])
         let id = ProbeID(workload: "kube-system/control-plane", name: "API", source: "api", interval: .seconds(5))
-        let down = ProbeSpan(start: Story.at(5), end: Story.at(35), isUp: false, lead: .zero)
+        let down = ProbeUpOrDownPeriod(start: TestJournal.at(5), end: TestJournal.at(35), isUp: false, lead: .zero)
         let probe = ProbeRecord(id, sources: [[.up(0, 5), down, .up(35, 60)]])
         let report = PeriodReport([story], probes: [probe], now: 60)
         #expect(report.controlPlane?.figures.plannedAndNot == [planned, 30 - planned])

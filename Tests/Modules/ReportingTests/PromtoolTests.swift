@@ -5,7 +5,7 @@ import Testing
 @testable import Reporting
 
 /// Every family of our metrics before Prometheus's own checker; with `make conformance`.
-@Suite(.enabled(if: Browser.isWanted, "make conformance installs Prometheus")) struct PromtoolTests {
+@Suite(.enabled(if: HeadlessBrowser.isWanted, "make conformance installs Prometheus")) struct PromtoolTests {
     @Test func `promtool has nothing to say of the metrics`() throws {
         let process = Process()
         let (reading, writing) = (Pipe(), Pipe())
@@ -15,7 +15,7 @@ import Testing
         process.standardOutput = writing
         process.standardError = writing
         try process.run()
-        reading.fileHandleForWriting.write(Data(PeriodMetrics.render(PeriodStory.whole).utf8))
+        reading.fileHandleForWriting.write(Data(PeriodMetricsRenderer.render(PeriodFixture.whole).utf8))
         try reading.fileHandleForWriting.close()
         let output = try writing.fileHandleForReading.readToEnd() ?? Data()
         process.waitUntilExit()

@@ -7,7 +7,7 @@ import Testing
 
 struct RunReportTests {
     /// One event each second; a run that has ended did so with the last one.
-    static let endings: [(String, [Event], Report.Run.State)] = [
+    static let endings: [(String, [RunEvent], SingleRunReport.Run.State)] = [
         ("nothing yet", [], .running),
         ("finished", [.finished], .finished),
         ("asked to stop", [.interrupted], .running),
@@ -22,29 +22,31 @@ struct RunReportTests {
     ]
 
     @Test(arguments: endings)
-    func `a run's end is that of its last stretch`(name: String, events: [Event], state: Report.Run.State) {
-        var story = Story()
+    func `a run's end is that of its last stretch`(name: String, events: [RunEvent], state: SingleRunReport.Run.State) {
+        var story = TestJournal()
         for (second, event) in events.enumerated() { story.add([Double(second + 1): event]) }
         let report = story.report(now: 100)
-        let reasons: [Report.Run.State: String] = [.interrupted: "interrupted", .halted: "late"]
+        let reasons: [SingleRunReport.Run.State: String] = [.interrupted: "interrupted", .halted: "late"]
         #expect(report.run.state == state && report.run.reason == reasons[state])
         #expect(report.totals.duration == (state == .running ? 100 : Double(events.count)))
         #expect(report.run.endedAt == (state == .running ? nil : "2025-11-24T16:00:0\(events.count).000Z"))
     }
 
     @Test func `evictions count pods and refusals count answers`() {
-        var story = Story([1: .refusal(of: "a"), 2: .refusal(of: "a"), 3: .eviction(of: "a"), 4: .eviction(of: "b")])
+        var story = TestJournal([
+            1: .refusal(of: "a"), 2: .refusal(of: "a"), 3: .eviction(of: "a"), 4: .eviction(of: "b"),
+        ])
         story.add([5: .resumed, 6: .eviction(of: "b")])
         let report = story.report()
         #expect(report.evictions == 2 && report.totals.evictions == 2 && report.refusals == 2)
     }
 
     @Test func `a clock that stands before the run's start makes no negative time`() {
-        #expect(Story().report(now: -50).totals.duration == 0)
+        #expect(TestJournal().report(now: -50).totals.duration == 0)
     }
 
     @Test func `a run is not blamed for what was down before its first cordon`() {
-        var story = Story([2: .cordon, 100: .finished])
+        var story = TestJournal([2: .cordon, 100: .finished])
         story.workload(.database, of: 1, [0: 0])
         story.workload(.web, of: 3, [0: 3, 10: 0, 14: 3])
         let report = story.report(now: 200)
@@ -58,8 +60,8 @@ struct RunReportTests {
     // MARK: Nobody is told that something was done that was not
 
     /// Of two nodes the second is skipped.
-    private func skipping(because reason: SkipReason = .cordoned(by: nil)) -> Story {
-        var story = Story(waves: [["w-1"], ["w-2"]], [0.2: .admission])
+    private func skipping(because reason: SkipReason = .cordoned(by: nil)) -> TestJournal {
+        var story = TestJournal(waves: [["w-1"], ["w-2"]], [0.2: .admission])
         story.service(from: 1)
         story.add([44: .waveEnd, 45: .skipped(node: "w-2", because: reason), 46: .finished])
         return story
@@ -76,49 +78,49 @@ struct RunReportTests {
 
     @Test func `a node that a resumed run has served after all is not left out`() {
         var story = skipping()
-        #expect(LeftOut.all(of: story.plan, story.events).map(\.node) == ["w-2"])
+        #expect(SkippedNodeEntry.all(of: story.plan, story.events).map(\.node) == ["w-2"])
         story.add([60: .resumed])
         story.service("w-2", from: 61)
-        #expect(LeftOut.all(of: story.plan, story.events).isEmpty)
+        #expect(SkippedNodeEntry.all(of: story.plan, story.events).isEmpty)
     }
 
     @Test(arguments: [SkipReason.gone, SkipReason.isThere(at: Version(major: 1, minor: 36, patch: 2))])
     func `a node that is gone, or was there already, is not missed`(reason: SkipReason) {
         let story = skipping(because: reason)
-        #expect(LeftOut.all(of: story.plan, story.events).isEmpty)
+        #expect(SkippedNodeEntry.all(of: story.plan, story.events).isEmpty)
     }
 
     @Test func `a node whose cordon a webhook refused is left out, however the refusal ends`() {
         let story = skipping(because: .cordonDenied("a drain is running already"))
-        #expect(LeftOut.all(of: story.plan, story.events).map(\.node) == ["w-2"])
+        #expect(SkippedNodeEntry.all(of: story.plan, story.events).map(\.node) == ["w-2"])
     }
 
     @Test(arguments: [
-        (UpgradeStep.Kind.trial, "Trial of v1.34.3 on the control plane finished"),
+        (TrialPhase.Kind.trial, "Trial of v1.34.3 on the control plane finished"),
         (.back, "Way back to v1.34.3 finished"),
     ])
     func `a trial and a rollback are named so, and keep their purpose for scripts`(
-        kind: UpgradeStep.Kind,
+        kind: TrialPhase.Kind,
         words: String
     ) {
-        var story = Story([1: .finished])
+        var story = TestJournal([1: .finished])
         let version = Version(major: 1, minor: 34, patch: 3)
-        story.plan.campaign.step = UpgradeStep(kind, from: version, to: version)
+        story.plan.campaign.step = TrialPhase(kind, from: version, to: version)
         #expect(story.text().hasPrefix(words))
         #expect(PeriodReport([story]).runs.map(\.purpose) == ["service"])
     }
 
     // MARK: A run whose process is gone
 
-    private func crashed(_ script: Story.Script) -> Story {
-        var story = Story(script)
+    private func crashed(_ script: TestJournal.TimedEvents) -> TestJournal {
+        var story = TestJournal(script)
         story.isAtWork = false
         return story
     }
 
     @Test(arguments: [(true, 5000.0), (false, 10)])
     func `a process that was killed has seen nothing since its last entry`(isAtWork: Bool, seen: Double) {
-        var story = Story([10: .admission])
+        var story = TestJournal([10: .admission])
         story.workload(.web, of: 2, [0: 1])
         story.isAtWork = isAtWork
         #expect(PeriodReport([story], on: .seconds(0, 5000), now: 5000).observation.secondsObserved == seen)
@@ -129,18 +131,21 @@ struct RunReportTests {
         var story = crashed([1: .cordon, 10: .drain])
         story.workload(.web, of: 2, [lastSample: 2])
         let report = story.report(now: 90_000)
-        #expect(report.run.state == .crashed && report.run.endedAt == Story.at(end).description)
+        #expect(report.run.state == .crashed && report.run.endedAt == TestJournal.at(end).description)
         #expect(report.totals.duration == end)
         #expect(report.node()?.outOfService == 89_999, "nobody has uncordoned it")
         #expect(story.text(now: 90_000).hasPrefix("Maintenance crashed: 0 of 1 nodes done in \(Int(end)) s,"))
     }
 
     /// The run's node was drained in second 10; a watcher has seen the rest of the day.
-    private func day(_ workloads: [WorkloadID: HealthTimeline], then later: Story.Script = [:]) -> PeriodReport {
+    private func day(
+        _ workloads: [WorkloadID: HealthTimeline],
+        then later: TestJournal.TimedEvents = [:]
+    ) -> PeriodReport {
         var story = crashed([1: .cordon, 2: .eviction(of: "db-0"), 10: .drain])
         story.add(later)
         let node = HealthTimeline.steps((-50_000, 1, 1), (9000, 0, 1), (9060, 1, 1))
-        return PeriodReport([story], watch: WatchRecord(workloads, nodes: ["w-1": node]))
+        return PeriodReport([story], watch: RecordedClusterHealth(workloads, nodes: ["w-1": node]))
     }
 
     @Test func `after a crash, outages are unplanned again`() {

@@ -4,8 +4,8 @@ import Rollout
 import Testing
 
 struct StepNoticeTests {
-    static var story: Story {
-        var story = Story(waves: [["w-1", "w-2"]], [0.2: .admission])
+    static var story: TestJournal {
+        var story = TestJournal(waves: [["w-1", "w-2"]], [0.2: .admission])
         story.add([
             1: .stepNotice(node: "w-2", step: "patch", text: "a <b> waits"),
             2: .stepNotice(node: "w-1", step: "snapshot", text: "saved"),
@@ -20,13 +20,13 @@ struct StepNoticeTests {
         #expect(notices == [#"patch: a <b> waits ["w-1", "w-2"]"#, #"snapshot: saved ["w-1"]"#])
         let lines = "notice from w-1, w-2: patch: a <b> waits\nnotice from w-1: snapshot: saved\n"
         #expect(Self.story.text().contains(lines))
-        let period = RunReport(Self.story.entry, now: Story.at(10)).period(in: .gmt)
-        let page = ReportPage.render(period, language: .en)
+        let period = RunReportBuilder(Self.story.entry, now: TestJournal.at(10)).period(in: .gmt)
+        let page = HTMLReportPage.render(period, language: .en)
         #expect(page.contains(">a &lt;b&gt; waits</span>") && page.contains(">w-1, w-2</span>"))
     }
 
     @Test func `the text report says how many notices it leaves out`() {
-        var story = Story()
+        var story = TestJournal()
         for number in 1...23 { story.add([1: .stepNotice(node: "w-1", step: "s", text: "n\(number)")]) }
         let text = story.text()
         #expect(text.contains("s: n20\nand 3 more notices") && story.report().notices.count == 23)

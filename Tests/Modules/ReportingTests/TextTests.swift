@@ -2,7 +2,7 @@ import ClusterModel
 import Reporting
 import Testing
 
-struct DurationLabelTests {
+struct DurationFormatterTests {
     @Test(arguments: [
         (0, "0 s"), (1, "1 ms"), (99, "99 ms"), (100, "0.1 s"), (400, "0.4 s"), (449, "0.4 s"), (950, "1 s"),
         (1000, "1 s"), (1500, "1.5 s"), (9949, "9.9 s"), (9950, "10 s"), (32_400, "32 s"), (59_499, "59 s"),
@@ -10,7 +10,7 @@ struct DurationLabelTests {
         (7_500_000, "2 h 5 min"), (86_369_000, "23 h 59 min"), (86_370_000, "1 d"), (273_600_000, "3 d 4 h"),
         (-1500, "-1.5 s"),
     ]) func `a duration shows its two leading units`(milliseconds: Int, text: String) {
-        #expect(DurationLabel.text(.milliseconds(milliseconds)) == text)
+        #expect(DurationFormatter.text(.milliseconds(milliseconds)) == text)
     }
 }
 

@@ -6,13 +6,15 @@ import Testing
 
 struct WorkloadReportTests {
     /// Of a run that has seen this of the only pod of `web`.
-    private func story(_ script: Story.Script, web health: Story.Health) -> Story {
-        var story = Story(script)
+    private func story(_ script: TestJournal.TimedEvents, web health: TestJournal.HealthyPodCounts) -> TestJournal {
+        var story = TestJournal(script)
         story.workload(.web, of: 1, health)
         return story
     }
 
-    private func web(_ story: Story) throws -> Report.Workload { try #require(story.report().workload(.web)) }
+    private func web(_ story: TestJournal) throws -> SingleRunReport.Workload {
+        try #require(story.report().workload(.web))
+    }
 
     @Test func `down is no healthy pod though some are wanted`() throws {
         let story = story([60: .finished], web: [0: 1, 10: 0, 14.5: 1, 30: 0, 31.5: 1])
@@ -22,7 +24,7 @@ struct WorkloadReportTests {
     }
 
     @Test func `a workload that wants nothing is never down`() throws {
-        var story = Story()
+        var story = TestJournal()
         story.workload(.web, of: 0, [0: 0])
         #expect(try web(story).secondsDown == 0 && story.report().mttr == nil)
     }
@@ -34,7 +36,7 @@ struct WorkloadReportTests {
     }
 
     @Test func `what is felt most comes first, then the names`() {
-        var story = Story([10: .finished])
+        var story = TestJournal([10: .finished])
         for name in ["c", "a", "b", "e", "d"] {
             story.workload(.deployment(name, in: "x"), of: 1, [0: name == "d" ? 0 : 1])
         }
@@ -45,7 +47,7 @@ struct WorkloadReportTests {
     // MARK: Budgets
 
     @Test func `below budget is the union over the workload's budgets`() throws {
-        var story = Story([60: .finished])
+        var story = TestJournal([60: .finished])
         story.workload(.web, of: 3, [0: 3, 15: 3])
         story.workload(.database, of: 1, [0: 1])
         story.budget(.web, over: [.web], of: 2, [0: 2, 10: 1, 20: 2])
@@ -66,7 +68,7 @@ struct WorkloadReportTests {
     }
 
     @Test func `a workload without a number of replicas counts by its budget`() throws {
-        var story = Story([9: .finished])
+        var story = TestJournal([9: .finished])
         story.budget(.web, over: [.agent], of: 2, [0: 2, 5: 1])
         let workload = try #require(story.report().workload(.agent))
         #expect(workload.secondsBelowBudget == 4 && workload.secondsDown == 0 && workload.outages == 0)
@@ -75,7 +77,7 @@ struct WorkloadReportTests {
     // MARK: Time that nobody looked at
 
     /// Seconds down, seconds unobserved, and outages.
-    private func sums(_ script: Story.Script, web health: Story.Health) throws -> [Double] {
+    private func sums(_ script: TestJournal.TimedEvents, web health: TestJournal.HealthyPodCounts) throws -> [Double] {
         let web = try web(story(script, web: health))
         return [web.secondsDown, web.secondsUnobserved, Double(web.outages)]
     }
@@ -86,10 +88,10 @@ struct WorkloadReportTests {
 
     @Test func `between a halt and its resumption nobody looks`() throws {
         #expect(try sums([10: .halt, 100: .resumed, 110: .finished], web: [0: 0, 101: 1]) == [10, 91, 1])
-        #expect(Story([10: .halt, 100: .resumed, 110: .finished]).report().totals.duration == 110)
+        #expect(TestJournal([10: .halt, 100: .resumed, 110: .finished]).report().totals.duration == 110)
         #expect(try sums([10: .halt, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
         // Who has started the process that goes on is written down before anything else.
-        let kim = Event.takenUp(by: RunHand(who: "kim@bastion", process: 7, release: "1", plan: "", steps: []))
+        let kim = RunEvent.takenUp(by: RunSession(who: "kim@bastion", process: 7, release: "1", plan: "", steps: []))
         #expect(try sums([10: .halt, 500: kim, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
     }
 
@@ -111,9 +113,9 @@ struct WorkloadReportTests {
     }
 
     @Test func `what a watcher saw while the run had no process counts, as in the report on a period`() throws {
-        var story = Story([10: .cordon, 50: .resumed, 60: .finished])
+        var story = TestJournal([10: .cordon, 50: .resumed, 60: .finished])
         story.workload(.database, of: 1, [0: 1, 52: 1])
-        let watch = WatchRecord([
+        let watch = RecordedClusterHealth([
             .database: .steps((-100, 1, 1), (20, 0, 1), (28, 1, 1)), .web: .steps((-100, 2, 2), (-50, 0, 0)),
         ]).seen(in: .seconds(-100, 60))
         let database = try #require(story.report(watch: watch).workload(.database))

@@ -7,12 +7,15 @@ struct NodeDrainTests {
     /// `p` has left the node `a`, which leaves for good, and `r` runs in its place.
     ///
     /// - Parameter lead: how far the run's time is ahead of the clock.
-    private func emptied(ahead lead: Duration = .zero, _ change: (inout Machine) -> Void) -> Machine {
-        var machine = Machine(pods: .web(on: "a", "b")) { outline in
+    private func emptied(
+        ahead lead: Duration = .zero,
+        _ change: (inout StateMachineHarness) -> Void
+    ) -> StateMachineHarness {
+        var machine = StateMachineHarness(pods: .web(on: "a", "b")) { outline in
             outline.returnsNodes = false
             outline = outline.ahead(by: lead)
         }.begun([.cordoned(node: "a"), .evicted("p")], change)
-        machine.pods[0] = .named("r", on: "c") { $0.readySince = Machine.start + (.zero - lead) }
+        machine.pods[0] = .named("r", on: "c") { $0.readySince = StateMachineHarness.start + (.zero - lead) }
         machine.look()
         machine.record(.gone("p"))
         return machine
@@ -34,7 +37,7 @@ struct NodeDrainTests {
     }
 
     @Test func `pods that wait for their own node do not keep it from being served`() {
-        var machine = Machine(pods: .web(on: "a", "b"))
+        var machine = StateMachineHarness(pods: .web(on: "a", "b"))
         machine.look()
         machine.admit(1, waiting: 1)
         machine.record(.cordoned(node: "a"), .evicted("p"))
@@ -48,7 +51,7 @@ struct NodeDrainTests {
     }
 
     @Test func `a node goes back where its budget waits for a pod that has no other place`() {
-        var machine = Machine(pods: .web(on: "a", "b")).begun([.cordoned(node: "a")])
+        var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a")])
         machine.record(.refused("p", until: machine.now + .seconds(3600)))
         machine.pods[1] = .named("q", on: nil)
         #expect(machine.look().isEmpty)
@@ -57,7 +60,7 @@ struct NodeDrainTests {
     }
 
     @Test func `a pod that does not end in its own time is named before the node's time is over`() {
-        var machine = Machine(pods: .web(on: "a", "b")) { $0.deadlines.pod = .seconds(300) }.begun()
+        var machine = StateMachineHarness(pods: .web(on: "a", "b")) { $0.deadlines.pod = .seconds(300) }.begun()
         machine.record(.cordoned(node: "a"), .evicted("p"))
         machine.pods[0].terminating = true
         #expect(machine.look(after: .seconds(300)).isEmpty)
@@ -72,7 +75,7 @@ struct NodeDrainTests {
         isGone: Bool
     ) {
         let pod = Pod.named("p", on: "a", of: .shop(kind, "web-1")) { $0.claims = claims }
-        var machine = Machine(pods: [pod]).begun([.cordoned(node: "a"), .evicted("p")])
+        var machine = StateMachineHarness(pods: [pod]).begun([.cordoned(node: "a"), .evicted("p")])
         machine.pods[0].terminating = true
         #expect(machine.look().isEmpty)
         (machine.pods[0].phase, machine.pods[0].ready) = (.failed, false)
@@ -81,7 +84,7 @@ struct NodeDrainTests {
     }
 
     @Test func `a node that cannot be emptied is given back, and the others are served`() {
-        var machine = Machine([["a"], ["b"]], pods: .web(on: "b", "c")).begun([.cordoned(node: "a")])
+        var machine = StateMachineHarness([["a"], ["b"]], pods: .web(on: "b", "c")).begun([.cordoned(node: "a")])
         #expect(machine.record(.failed(.draining, "shop/db-0 is still there")) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.record(.waveFinished(wave: 1))])
         #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
@@ -90,7 +93,7 @@ struct NodeDrainTests {
     @Test func `of a StatefulSet the last pod leaves first`() {
         let owner = OwnerReference(kind: "StatefulSet", name: "db")
         let pods: [Pod] = ["db-0", "db-2", "db-10"].map { name in .named(name, on: "a") { $0.owner = owner } }
-        var machine = Machine(pods: pods).begun { $0.workloads[0].replicas = 3 }
+        var machine = StateMachineHarness(pods: pods).begun { $0.workloads[0].replicas = 3 }
         #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "db-10")])
     }
 
@@ -100,12 +103,12 @@ struct NodeDrainTests {
     private func tolerant(_ name: String, ready: Bool = true, age: Int? = nil) -> Pod {
         .named(name, on: "a", ready: ready) { pod in
             pod.tolerations = [Toleration(key: nil, exists: true)]
-            pod.readySince = age.map { Machine.start + .seconds(-$0) }
+            pod.readySince = age.map { StateMachineHarness.start + .seconds(-$0) }
         }
     }
 
     @Test func `a pod that comes back to its cordoned node is evicted once, and then goes down with it`() {
-        var machine = Machine(pods: [tolerant("p"), .named("q", on: "b")]).begun()
+        var machine = StateMachineHarness(pods: [tolerant("p"), .named("q", on: "b")]).begun()
         #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
         machine.record(.evicted("p"))
         machine.pods[0] = tolerant("p2")
@@ -115,8 +118,8 @@ struct NodeDrainTests {
 
     /// A process that takes up a run knows its journal, and looks at the cluster for the first time. `web-p` was
     /// evicted, and `new` has taken its place on the node; `web-old` was always there.
-    private func resumed(_ new: Pod, _ events: Event...) -> Machine {
-        var machine = Machine(pods: [new, tolerant("web-old", age: 600)])
+    private func resumed(_ new: Pod, _ events: RunEvent...) -> StateMachineHarness {
+        var machine = StateMachineHarness(pods: [new, tolerant("web-old", age: 600)])
         machine.admit(1)
         machine.record(.cordoned(node: "a"), .evicted("web-p"), .gone("web-p"))
         machine.record(events + [.resumed])
@@ -138,9 +141,12 @@ struct NodeDrainTests {
     }
 
     @Test func `a pod goes down with its node when its budget lets it, and then no other one goes`() {
-        var machine = Machine([["a", "b"]], pods: [tolerant("p"), .named("q", on: "b"), .named("r", on: "b")])
-            .begun([.cordoned(node: "a"), .cordoned(node: "b"), .evicted("p")]) { $0.workloads[0].replicas = 3 }
-        let last = Effect.eviction(of: "r", from: "b")
+        var machine = StateMachineHarness(
+            [["a", "b"]],
+            pods: [tolerant("p"), .named("q", on: "b"), .named("r", on: "b")]
+        )
+        .begun([.cordoned(node: "a"), .cordoned(node: "b"), .evicted("p")]) { $0.workloads[0].replicas = 3 }
+        let last = RunEffect.eviction(of: "r", from: "b")
         machine.pods[0] = tolerant("p2")
         #expect(machine.look().contains(.eviction(of: "q", from: "b")))
         #expect(machine.record(.gone("p")).isEmpty, "another one is on its way")

@@ -4,8 +4,8 @@ import Testing
 @testable import Rollout
 
 struct ReasonCodeTests {
-    private func isTriedAgain(after skip: Event) -> Bool {
-        var machine = Machine([["a"], ["b"]])
+    private func isTriedAgain(after skip: RunEvent) -> Bool {
+        var machine = StateMachineHarness([["a"], ["b"]])
         machine.replay([skip, .halted(reason: "interrupted"), .resumed])
         return machine.rollout.nodes["a"]?.phase == .waiting
     }
@@ -26,8 +26,8 @@ struct ReasonCodeTests {
     ])
     func `a skip of an older journal gets its code from the exact sentence`(reason: String, code: SkipCode) throws {
         let json = #"{"skipped":{"node":"a","reason":"\#(reason)"}}"#
-        var machine = Machine([["a"], ["b"]])
-        machine.replay([try JSONDecoder().decode(Event.self, from: Data(json.utf8))])
+        var machine = StateMachineHarness([["a"], ["b"]])
+        machine.replay([try JSONDecoder().decode(RunEvent.self, from: Data(json.utf8))])
         #expect(machine.rollout.nodes["a"]?.skipCode == code)
     }
 
@@ -41,16 +41,16 @@ struct ReasonCodeTests {
         code: HaltCode?,
         isPlanned: Bool
     ) {
-        var machine = Machine([["a"], ["b"]])
+        var machine = StateMachineHarness([["a"], ["b"]])
         machine.replay([.halted(reason: reason, code: code)])
         #expect(machine.rollout.isDoneForNow == isPlanned)
     }
 
     @Test func `a failure whose text is that of an interruption is no request to stop`() {
-        var failed = Machine([["a"], ["b"]])
+        var failed = StateMachineHarness([["a"], ["b"]])
         failed.replay([.drifted(reason: "interrupted"), .interrupted])
         #expect(!failed.rollout.stopsOnRequest)
-        var paused = Machine([["a"], ["b"]])
+        var paused = StateMachineHarness([["a"], ["b"]])
         paused.replay([.interrupted, .drifted(reason: "a is gone")])
         #expect(paused.rollout.stopsOnRequest)
         paused.replay([.halted(reason: "interrupted", code: nil)])
@@ -62,7 +62,7 @@ struct ReasonCodeTests {
     @Test func `the journal stores the codes by these names`() throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = .sortedKeys
-        let events = [Event.skipped(node: "a", because: .gone), .halted(reason: "x", code: .lastWave)]
+        let events = [RunEvent.skipped(node: "a", because: .gone), .halted(reason: "x", code: .lastWave)]
         #expect(
             String(decoding: try encoder.encode(events), as: UTF8.self)
                 == #"[{"skipped":{"code":"gone","node":"a","reason":"is no longer in the cluster"}},"#

@@ -8,8 +8,10 @@ struct RebalanceTests {
     private func heavy(_ name: String) -> Pod { .named(name, on: "a") { $0.requests = Resources(cpu: 1500, pods: 1) } }
 
     /// All pods stood on `a` when the only wave was over, and the first of them is asked to leave.
-    private func moving() throws -> Machine {
-        var machine = Machine([["c"]], pods: ["1", "2"].map(heavy)) { $0.rebalances = true }.begun(.served("c"))
+    private func moving() throws -> StateMachineHarness {
+        var machine = StateMachineHarness([["c"]], pods: ["1", "2"].map(heavy)) { $0.rebalances = true }.begun(
+            .served("c")
+        )
         #expect(machine.record(.waveFinished(wave: 1)) == [.rebalance(mayMove: true)])
         let choice = try #require(machine.rollout.nextRelocation(mayMove: true))
         #expect(machine.record(choice) == [.eviction(of: "1")])
@@ -17,7 +19,7 @@ struct RebalanceTests {
     }
 
     /// Nil where another pod is to move.
-    private func sum(_ machine: Machine) -> Rebalance? {
+    private func sum(_ machine: StateMachineHarness) -> RebalanceSummary? {
         if case .rebalanced(let sum)? = machine.rollout.nextRelocation(mayMove: true) { sum } else { nil }
     }
 
@@ -27,17 +29,17 @@ struct RebalanceTests {
         machine.pods[0] = .named("3", on: "b", ready: false)
         #expect(machine.look().isEmpty)
         machine.pods[0].ready = true
-        let moved = Event.relocated(pod: .shop("1"), hasLeft: true)
+        let moved = RunEvent.relocated(pod: .shop("1"), hasLeft: true)
         #expect(machine.look() == [.record(moved)])
         #expect(machine.record(moved) == [.rebalance(mayMove: true)])
         let sum = try #require(self.sum(machine))
-        #expect(sum.pods == 1 && sum.before == Fullness(most: 75, least: 0))
+        #expect(sum.pods == 1 && sum.before == NodeUtilizationRange(most: 75, least: 0))
         #expect(machine.record(.rebalanced(sum)) == .end)
     }
 
     @Test func `a refused pod is left alone, and so is one that came back to its node`() throws {
         var (refused, back) = (try moving(), try moving())
-        refused.record(.refused("1", until: Machine.start + .seconds(5)))
+        refused.record(.refused("1", until: StateMachineHarness.start + .seconds(5)))
         back.pods[0] = heavy("3")
         #expect(back.look() == [.record(.relocated(pod: .shop("1"), hasLeft: false))])
         back.record(.relocated(pod: .shop("1"), hasLeft: false))
@@ -67,7 +69,7 @@ struct RebalanceTests {
     }
 
     @Test func `nothing moves where nobody asked for it`() {
-        var machine = Machine([["c"]], pods: ["1", "2"].map(heavy)).begun(.served("c"))
+        var machine = StateMachineHarness([["c"]], pods: ["1", "2"].map(heavy)).begun(.served("c"))
         #expect(machine.record(.waveFinished(wave: 1)) == .end)
     }
 }

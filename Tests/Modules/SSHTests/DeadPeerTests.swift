@@ -14,7 +14,7 @@ import Testing
     }
 
     private func idleConnectionAnswersTheServer() async throws {
-        try await SSHServer.connected(["ClientAliveInterval 1", "ClientAliveCountMax 1"]) { server, idle in
+        try await TestSSHServer.connected(["ClientAliveInterval 1", "ClientAliveCountMax 1"]) { server, idle in
             try await idle.expectUsable()
             _ = try await server.connect().execute("sleep 4")
             try await idle.expectUsable()
@@ -22,7 +22,7 @@ import Testing
     }
 
     private func idleServerBehindJumpHostStays() async throws {
-        try await SSHServer.connected { server, jump in
+        try await TestSSHServer.connected { server, jump in
             let last = try await server.connect(timeouts: SSHTimeouts(keepalive: .milliseconds(500)), through: jump)
             // Longer than three times the silence that would end it.
             #expect(try await last.output(of: "sleep 2; echo on") == "on\n")
@@ -46,7 +46,7 @@ import Testing
             """
         let outcome = await Result {
             guard try await succeeds(wiring) else { return }
-            try await SSHServer.run { server in
+            try await TestSSHServer.run { server in
                 let log = try server.write("", to: "far")
                 let sshd = "/usr/sbin/sshd -D -f \(server.path("sshd_config")) -E \(log) -o ListenAddress=\(far)"
                 let process = try ChildProcess("/bin/sh", ["-c", "exec ip netns exec \(network) \(sshd)"])

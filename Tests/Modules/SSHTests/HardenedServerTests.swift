@@ -22,7 +22,7 @@ import Testing
 
     @Test(arguments: servers)
     func `a server is reached whatever it accepts`(kind: String, settings: [String], keys: [String]) async throws {
-        try await SSHServer.run(settings + ["LogLevel DEBUG1"], hostKeys: keys) { server in
+        try await TestSSHServer.run(settings + ["LogLevel DEBUG1"], hostKeys: keys) { server in
             let known = try server.trust(keys[keys.count - 1])
             let connection = try await server.connect(trusting: known)
             let isByProgram = try server.text("log").contains("remote software version OpenSSH")
@@ -51,7 +51,7 @@ import Testing
 
     @Test(.disabled(if: isLibraryCurrent))
     func `without the program ssh, the message names what is missing and two ways out`() async throws {
-        try await SSHServer.run(Self.macs) { server in
+        try await TestSSHServer.run(Self.macs) { server in
             await expectFailure("hmac-sha2-512-etm@openssh.com", "install OpenSSH's client", "hmac-sha2-256 to MACs") {
                 try await server.connect(program: nil)
             }
@@ -59,7 +59,7 @@ import Testing
     }
 
     @Test func `a hardened jump host leads to others and carries ports, and a refusal names the keys`() async throws {
-        try await SSHServer.connected(Self.ciphers) { server, jump in
+        try await TestSSHServer.connected(Self.ciphers) { server, jump in
             let last = try await server.connect(through: jump)
             let port = try await last.forward(to: "127.0.0.1", port: server.port).port
             #expect(try await last.output(of: "exec 3<>/dev/tcp/127.0.0.1/\(port) && head -c 7 <&3") == "SSH-2.0")
@@ -71,8 +71,8 @@ import Testing
     }
 
     @Test func `a server is trusted by the authority that signed its key, and not by another`() async throws {
-        try await SSHServer.run { server in
-            for authority in ["ours", "theirs"] { try await SSHKeyPairs.shared.write(to: server.path(authority)) }
+        try await TestSSHServer.run { server in
+            for authority in ["ours", "theirs"] { try await SSHKeyPairPool.shared.write(to: server.path(authority)) }
             let key = server.path("host_ed25519")
             try await runProgram(
                 "ssh-keygen",

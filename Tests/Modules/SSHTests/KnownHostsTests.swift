@@ -18,15 +18,15 @@ import Testing
         |1|uvA8pY5rlRLoGIVXLBof97N4yGc=|QrvK5IZSl7vMdlbCOSCzMpRB3Zg= \(b)
         """
 
-    struct Case: Sendable, CustomTestStringConvertible {
+    struct HostKeyCase: Sendable, CustomTestStringConvertible {
         let testDescription: String
-        let verdict: KnownHosts.Verdict
-        let ask: @Sendable () throws -> KnownHosts.Verdict
+        let verdict: KnownHosts.VerificationResult
+        let ask: @Sendable () throws -> KnownHosts.VerificationResult
 
         init(
             _ name: String,
             _ text: String,
-            _ verdict: KnownHosts.Verdict,
+            _ verdict: KnownHosts.VerificationResult,
             host: String = "node-1.example",
             port: Int = 22,
             key: String = a
@@ -36,67 +36,79 @@ import Testing
         }
     }
 
-    static func key(_ text: String) throws -> HostKey { try #require(HostKey(base64: text.split(separator: " ")[1])) }
-
-    static func pin(_ text: String, line: Int, in file: String = "known_hosts") -> KnownHosts.Pin {
-        let key = try? key(text)
-        return KnownHosts.Pin(location: "\(file):\(line)", type: key?.type ?? "", fingerprint: key?.fingerprint ?? "")
+    static func key(_ text: String) throws -> SSHPublicKey {
+        try #require(SSHPublicKey(base64: text.split(separator: " ")[1]))
     }
 
-    static let new = KnownHosts.Verdict.unknown(listedTypes: [])
+    static func pin(_ text: String, line: Int, in file: String = "known_hosts") -> KnownHosts.ListedKey {
+        let key = try? key(text)
+        return KnownHosts.ListedKey(
+            location: "\(file):\(line)",
+            type: key?.type ?? "",
+            fingerprint: key?.fingerprint ?? ""
+        )
+    }
 
-    static let cases: [Case] = [
-        Case("an empty file knows nobody", "", new),
-        Case("a plain name", "node-1.example \(a)", .trusted),
-        Case("a comment at the end", "node-1.example \(a) root@node-1 # x", .trusted),
-        Case("tabs and leading blanks", "  node-1.example\t\(a)", .trusted),
-        Case("names are case-blind", "Node-1.EXAMPLE \(a)", .trusted, host: "NODE-1.example"),
-        Case("a list of names", "x,node-1.example,10.0.0.1 \(a)", .trusted, host: "10.0.0.1"),
-        Case("another name", "node-10.example \(a)", new),
-        Case("a name is no prefix", "node-1 \(a)", new),
-        Case("a commented line", "#node-1.example \(a)", new),
-        Case("the second of two keys", "node-1.example \(b)\nnode-1.example \(a)", .trusted),
-        Case(
+    static let new = KnownHosts.VerificationResult.unknown(listedTypes: [])
+
+    static let cases: [HostKeyCase] = [
+        HostKeyCase("an empty file knows nobody", "", new),
+        HostKeyCase("a plain name", "node-1.example \(a)", .trusted),
+        HostKeyCase("a comment at the end", "node-1.example \(a) root@node-1 # x", .trusted),
+        HostKeyCase("tabs and leading blanks", "  node-1.example\t\(a)", .trusted),
+        HostKeyCase("names are case-blind", "Node-1.EXAMPLE \(a)", .trusted, host: "NODE-1.example"),
+        HostKeyCase("a list of names", "x,node-1.example,10.0.0.1 \(a)", .trusted, host: "10.0.0.1"),
+        HostKeyCase("another name", "node-10.example \(a)", new),
+        HostKeyCase("a name is no prefix", "node-1 \(a)", new),
+        HostKeyCase("a commented line", "#node-1.example \(a)", new),
+        HostKeyCase("the second of two keys", "node-1.example \(b)\nnode-1.example \(a)", .trusted),
+        HostKeyCase(
             "other keys of the type",
             "# c\nnode-1.example \(b)\nnode-1.example \(c)",
             .mismatch(expected: [pin(b, line: 2), pin(c, line: 3)])
         ),
-        Case("a key of another type", "node-1.example \(e)", .unknown(listedTypes: ["ecdsa-sha2-nistp256"])),
-        Case("the port's own line", "[node-1.example]:2222 \(a)", .trusted, port: 2222),
-        Case("another port's line", "[node-1.example]:2223 \(a)", new, port: 2222),
-        Case("a port's line on port 22", "[node-1.example]:2222 \(a)", new),
-        Case("the bare name vouches on a port", "node-1.example \(a)", .trusted, port: 2222),
-        Case("the bare name accuses on no port", "node-1.example \(b)", new, port: 2222),
-        Case("a wildcard", "*.example \(a)", .trusted),
-        Case("a wildcard in the middle", "node-*.ex*ple \(a)", .trusted),
-        Case("a question mark", "node-?.example \(a)", .trusted),
-        Case("too few question marks", "node-?.example \(a)", new, host: "node-12.example"),
-        Case("a wildcard with a port", "[127.*]:2222 \(a)", .trusted, host: "127.0.1.7", port: 2222),
-        Case("negation excludes", "*.example,!node-1.example \(a)", new),
-        Case("negation of others", "*.example,!node-2.example \(a)", .trusted),
-        Case("negation alone admits nobody", "!node-2.example \(a)", new),
-        Case("a hashed name", hashed, .trusted),
-        Case("a hashed address", hashed, .trusted, host: "10.0.0.1"),
-        Case("a hashed name with a port", hashed, .trusted, host: "node-2.example", port: 2222, key: b),
-        Case("a name that is not hashed", hashed, new, host: "node-3.example"),
-        Case("a hashed name with another key", hashed, .mismatch(expected: [pin(a, line: 1)]), key: c),
-        Case("a revoked key", "@revoked * \(a)", .revoked(pin(a, line: 1))),
-        Case("revoked and trusted", "node-1.example \(a)\n@revoked node-1.example \(a)", .revoked(pin(a, line: 2))),
-        Case("another key is revoked", "node-1.example \(a)\n@revoked * \(b)", .trusted),
-        Case("only an authority", "@cert-authority *.example \(b)", .certificateAuthorityOnly(pin(b, line: 1))),
-        Case("an authority beside a key", "@cert-authority * \(b)\nnode-1.example \(a)", .trusted),
-        Case("an authority's key is no host key", "@cert-authority other \(a)", new),
-        Case("an unknown marker", "@trusted node-1.example \(a)", new),
-        Case("a damaged key", "node-1.example ssh-ed25519 AAAA!", new),
-        Case("a key that is not of its stated type", "* ssh-rsa \(a.split(separator: " ")[1])", new),
-        Case(
+        HostKeyCase("a key of another type", "node-1.example \(e)", .unknown(listedTypes: ["ecdsa-sha2-nistp256"])),
+        HostKeyCase("the port's own line", "[node-1.example]:2222 \(a)", .trusted, port: 2222),
+        HostKeyCase("another port's line", "[node-1.example]:2223 \(a)", new, port: 2222),
+        HostKeyCase("a port's line on port 22", "[node-1.example]:2222 \(a)", new),
+        HostKeyCase("the bare name vouches on a port", "node-1.example \(a)", .trusted, port: 2222),
+        HostKeyCase("the bare name accuses on no port", "node-1.example \(b)", new, port: 2222),
+        HostKeyCase("a wildcard", "*.example \(a)", .trusted),
+        HostKeyCase("a wildcard in the middle", "node-*.ex*ple \(a)", .trusted),
+        HostKeyCase("a question mark", "node-?.example \(a)", .trusted),
+        HostKeyCase("too few question marks", "node-?.example \(a)", new, host: "node-12.example"),
+        HostKeyCase("a wildcard with a port", "[127.*]:2222 \(a)", .trusted, host: "127.0.1.7", port: 2222),
+        HostKeyCase("negation excludes", "*.example,!node-1.example \(a)", new),
+        HostKeyCase("negation of others", "*.example,!node-2.example \(a)", .trusted),
+        HostKeyCase("negation alone admits nobody", "!node-2.example \(a)", new),
+        HostKeyCase("a hashed name", hashed, .trusted),
+        HostKeyCase("a hashed address", hashed, .trusted, host: "10.0.0.1"),
+        HostKeyCase("a hashed name with a port", hashed, .trusted, host: "node-2.example", port: 2222, key: b),
+        HostKeyCase("a name that is not hashed", hashed, new, host: "node-3.example"),
+        HostKeyCase("a hashed name with another key", hashed, .mismatch(expected: [pin(a, line: 1)]), key: c),
+        HostKeyCase("a revoked key", "@revoked * \(a)", .revoked(pin(a, line: 1))),
+        HostKeyCase(
+            "revoked and trusted",
+            "node-1.example \(a)\n@revoked node-1.example \(a)",
+            .revoked(pin(a, line: 2))
+        ),
+        HostKeyCase("another key is revoked", "node-1.example \(a)\n@revoked * \(b)", .trusted),
+        HostKeyCase("only an authority", "@cert-authority *.example \(b)", .certificateAuthorityOnly(pin(b, line: 1))),
+        HostKeyCase("an authority beside a key", "@cert-authority * \(b)\nnode-1.example \(a)", .trusted),
+        HostKeyCase("an authority's key is no host key", "@cert-authority other \(a)", new),
+        HostKeyCase("an unknown marker", "@trusted node-1.example \(a)", new),
+        HostKeyCase("a damaged key", "node-1.example ssh-ed25519 AAAA!", new),
+        HostKeyCase("a key that is not of its stated type", "* ssh-rsa \(a.split(separator: " ")[1])", new),
+        HostKeyCase(
             "unreadable lines before",
             "\nhalf a-line\n@what x \(a)\r\n|1|x|y \(a)\n* \(b)",
             .mismatch(expected: [pin(b, line: 5)])
         ),
     ]
 
-    @Test(arguments: cases) func `a file's verdict`(_ entry: Case) throws { #expect(try entry.ask() == entry.verdict) }
+    @Test(arguments: cases) func `a file's verdict`(_ entry: HostKeyCase) throws {
+        #expect(try entry.ask() == entry.verdict)
+    }
 
     @Test(arguments: [
         (a, "SHA256:u16CWWlo4D3pnVSalBHn5HsegE/E9adMTbcgalgi1QI"),
@@ -116,9 +128,9 @@ import Testing
     }
 
     @Test func `listed key types are offered first, RSA with its SHA-2 signatures`() {
-        let usual = LibSSH2.Offer.algorithms(.hostKey, listedTypes: [])
+        let usual = LibSSH2.OfferedAlgorithms.algorithms(.hostKey, listedTypes: [])
         #expect(usual.starts(with: ["ssh-ed25519", "ecdsa-sha2-nistp256"]))
-        let rsaFirst = LibSSH2.Offer.algorithms(.hostKey, listedTypes: ["ssh-rsa", "unheard-of"])
+        let rsaFirst = LibSSH2.OfferedAlgorithms.algorithms(.hostKey, listedTypes: ["ssh-rsa", "unheard-of"])
         #expect(rsaFirst.starts(with: ["rsa-sha2-512", "rsa-sha2-256", "ssh-rsa", "ssh-ed25519"]))
         #expect(!rsaFirst.contains("unheard-of"))
     }
@@ -136,8 +148,8 @@ import Testing
         String(repeating: "*", count: 60), String(repeating: "a*", count: 40),
     ]
 
-    private func judge(_ text: String) throws -> KnownHosts.Verdict {
-        let stranger = try #require(HostKey(base64: Self.stranger))
+    private func judge(_ text: String) throws -> KnownHosts.VerificationResult {
+        let stranger = try #require(SSHPublicKey(base64: Self.stranger))
         let known = KnownHosts(text: text)
         _ = known.verdict(on: stranger, host: String(repeating: "a", count: 200), port: 22)
         _ = known.server(host: "", port: 0)

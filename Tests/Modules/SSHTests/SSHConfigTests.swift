@@ -10,14 +10,14 @@ import Testing
         _ files: [String: String],
         _ variables: [String: String] = [:],
         names: [String: String] = [:]
-    ) -> SSHConfigSurroundings {
-        SSHConfigSurroundings(
+    ) -> SSHConfigEnvironment {
+        SSHConfigEnvironment(
             home: "/home/ops",
             localUser: "ops",
             variable: { variables[$0] },
             homeOf: { $0 == "kim" ? "/home/kim" : nil },
             contents: { files[$0] },
-            matches: { pattern in files.keys.filter { Wildcard(pattern).matches($0) }.sorted() },
+            matches: { pattern in files.keys.filter { WildcardPattern(pattern).matches($0) }.sorted() },
             succeeds: { $0 == "yes" },
             canonicalName: { names[$0] }
         )
@@ -55,7 +55,7 @@ import Testing
         try Data().write(to: file)
         defer { try? FileManager.default.removeItem(at: file) }
         try FileManager.default.setAttributes([.posixPermissions: mode], ofItemAtPath: file.path)
-        #expect(Platform.isGuarded(file.path) == isGuarded)
+        #expect(POSIXCalls.isGuarded(file.path) == isGuarded)
     }
 
     @Test func `a file that others may write to is refused, as it may name commands`() {
@@ -96,11 +96,11 @@ import Testing
     }
 
     @Test(arguments: [
-        ("~/agent.sock", SSHConfigHost.Agent.socket("/home/ops/agent.sock")), ("none", .none),
+        ("~/agent.sock", ResolvedSSHHost.Agent.socket("/home/ops/agent.sock")), ("none", .none),
         ("SSH_AUTH_SOCK", .environment), ("$OTHER", .socket("/other")), ("$UNSET", .none),
         ("${OTHER}.2", .socket("/other.2")), ("~kim/a", .socket("/home/kim/a")),
     ])
-    func `an agent is named in several ways`(value: String, agent: SSHConfigHost.Agent) throws {
+    func `an agent is named in several ways`(value: String, agent: ResolvedSSHHost.Agent) throws {
         let surroundings = surroundings(["config": "IdentityAgent \(value)"], ["OTHER": "/other"])
         #expect(try SSHConfig(file: "config", surroundings).host("a").agent == agent)
     }

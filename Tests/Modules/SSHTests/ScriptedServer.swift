@@ -6,14 +6,14 @@ import Synchronization
 
 /// Listens on a free port of the loopback, or on a Unix socket.
 struct ScriptedServer: Sendable {
-    typealias Reaction = @Sendable (any Channel) -> Void
+    typealias ChannelAction = @Sendable (any Channel) -> Void
 
     /// What it does when somebody connects, sends bytes, and has no more to send.
     struct Script: Sendable {
-        var onConnect: Reaction = { _ in }
+        var onConnect: ChannelAction = { _ in }
         var onBytes: @Sendable (any Channel, ByteBuffer) -> Void = { _, _ in }
         /// What is still to be written comes first.
-        var onEnd: Reaction = { $0.sayAndClose("") }
+        var onEnd: ChannelAction = { $0.sayAndClose("") }
 
         static let silent = Script()
         static let dropsAtOnce = Script(onConnect: { $0.close(promise: nil) })
@@ -38,7 +38,7 @@ struct ScriptedServer: Sendable {
             .childChannelOption(.allowRemoteHalfClosure, value: true)
             .childChannelInitializer { channel in
                 accepting.yield(channel)
-                return channel.pipeline.addHandler(Player(script))
+                return channel.pipeline.addHandler(ScriptChannelHandler(script))
             }
             .bind(to: address).get()
         let server = ScriptedServer(port: listener.localAddress?.port ?? 0, accepted: accepted)
@@ -52,7 +52,7 @@ struct ScriptedServer: Sendable {
     func nextConnection() async -> (any Channel)? { await accepted.first { _ in true } }
 }
 
-private final class Player: ChannelInboundHandler, Sendable {
+private final class ScriptChannelHandler: ChannelInboundHandler, Sendable {
     typealias InboundIn = ByteBuffer
     private let script: ScriptedServer.Script
 
@@ -82,13 +82,13 @@ extension Channel {
 
 /// Passes the bytes of one connection after another on to a port, until told to swallow them or to reset.
 final class StallingProxy: Sendable {
-    enum Mishap {
+    enum ConnectionFault {
         case stall
         /// As a host does that lost its power and is back.
         case reset
     }
 
-    private let state = Mutex<(passed: Int, plan: (mishap: Mishap, at: Int)?)>((0, nil))
+    private let state = Mutex<(passed: Int, plan: (mishap: ConnectionFault, at: Int)?)>((0, nil))
     private let ends = Mutex<(client: any Channel, server: EventLoopFuture<any Channel>)?>(nil)
 
     /// How many bytes have passed, both ways together.
@@ -105,7 +105,7 @@ final class StallingProxy: Sendable {
     }
 
     /// - Parameter bytes: so many pass before.
-    func suffer(_ mishap: Mishap, after bytes: Int = 0) {
+    func suffer(_ mishap: ConnectionFault, after bytes: Int = 0) {
         state.withLock { $0.plan = (mishap, $0.passed + bytes) }
         if mishap == .reset, bytes == 0 { reset() }
     }
@@ -113,14 +113,14 @@ final class StallingProxy: Sendable {
     private func join(_ client: any Channel, to port: Int) {
         let back = ScriptedServer.Script(onBytes: { self.pass($1, to: client) })
         let server = ClientBootstrap(group: client.eventLoop)
-            .channelInitializer { $0.pipeline.addHandler(Player(back)) }
+            .channelInitializer { $0.pipeline.addHandler(ScriptChannelHandler(back)) }
             .connect(host: "127.0.0.1", port: port)
         ends.withLock { $0 = (client, server) }
         server.whenSuccess { server in client.closeFuture.whenComplete { _ in server.close(promise: nil) } }
     }
 
     private func pass(_ bytes: ByteBuffer, to channel: any Channel) {
-        let due: Mishap? = state.withLock { state in
+        let due: ConnectionFault? = state.withLock { state in
             state.passed += bytes.readableBytes
             guard let plan = state.plan, state.passed >= plan.at else { return nil }
             return plan.mishap

@@ -6,7 +6,7 @@ import Testing
 
 /// Journals on a small file system of their own that others fill up. Mounting needs root.
 @Suite(.enabled(if: geteuid() == 0)) struct DiskReserveTests {
-    private let site = Site()
+    private let site = TemporaryStateFolder()
 
     @Test func `on a full disk a run's last words still fit, and the journal says that room is short`() async throws {
         try await withFullDisk { journal in

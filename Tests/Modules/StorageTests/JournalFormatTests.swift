@@ -9,21 +9,21 @@ import Testing
 /// The stored form of every event and effect, with every optional field filled. A new case does not compile without its JSON.
 struct JournalFormatTests {
     @Test(arguments: events)
-    func `an event with all its fields keeps its form`(event: Event) throws {
+    func `an event with all its fields keeps its form`(event: RunEvent) throws {
         try expect(event, isStoredAs: Self.json(of: event))
     }
 
     @Test(arguments: effects)
-    func `an effect with all its fields keeps its form`(effect: Effect) throws {
+    func `an effect with all its fields keeps its form`(effect: RunEffect) throws {
         try expect(effect, isStoredAs: Self.json(of: effect))
     }
 
     @Test func `every case of an event and of an effect has a sample`() {
-        #expect(Set(Self.events.map(Self.json)).count == CompiledEnum(Event.self).caseCount)
-        #expect(Set(Self.effects.map(Self.json)).count == CompiledEnum(Effect.self).caseCount)
+        #expect(Set(Self.events.map(Self.json)).count == CompiledEnum(RunEvent.self).caseCount)
+        #expect(Set(Self.effects.map(Self.json)).count == CompiledEnum(RunEffect.self).caseCount)
     }
 
-    private static let (pod, web) = (Examples.pod, Examples.web)
+    private static let (pod, web) = (JournalExamples.pod, JournalExamples.web)
     private static let health = WorkloadHealth(workload: web, healthy: 3, waiting: 1)
 
     private static var report: StepReport {
@@ -32,9 +32,9 @@ struct JournalFormatTests {
         return report
     }
 
-    private static var session: RunHand {
-        let steps = [StepList(nodes: ["w-1"], steps: ["kernel"])]
-        var session = RunHand(
+    private static var session: RunSession {
+        let steps = [PlaybookStepNamesForNodes(nodes: ["w-1"], steps: ["kernel"])]
+        var session = RunSession(
             who: "ops",
             process: 7,
             release: "0.1.0",
@@ -43,18 +43,18 @@ struct JournalFormatTests {
             inputs: ["A": "b"],
             files: ["f": "def"]
         )
-        session.terms = RunTerms(windows: ["daily"], followsSettings: true, maintenance: "os-patch", order: 3)
+        session.terms = RunStartConditions(windows: ["daily"], followsSettings: true, maintenance: "os-patch", order: 3)
         return session
     }
 
-    private static let events: [Event] = [
+    private static let events: [RunEvent] = [
         .waveAdmitted(wave: 2, healthy: [health]),
         .replanned(reason: "why", waves: [PlannedWave(rounds: 2, nodes: ["w-1"], version: "v1.36.2", isCanary: true)]),
         .joined(node: "w-1", healthy: [health]),
         .prepared(node: "w-1", steps: [report]),
         .measured(
             node: "w-1",
-            fitness: NodeFitness(agents: [web], staticPods: [pod], devices: ["gpu": 2], drivers: ["csi"])
+            fitness: NodeReadiness(agents: [web], staticPods: [pod], devices: ["gpu": 2], drivers: ["csi"])
         ),
         .cordoned(node: "w-1"),
         .evictionAdmitted(node: "w-1", pod: pod, uid: "u"),
@@ -103,14 +103,20 @@ struct JournalFormatTests {
         .drifted(reason: "why"),
         .skipped(node: "w-1", reason: "why", code: .atVersion),
         .relocating(
-            Relocation(pod: pod, uid: "u", node: "w-1", workload: web, healthy: 3, onNode: 2),
-            Fullness(most: 90, least: 10)
+            PodRelocation(pod: pod, uid: "u", node: "w-1", workload: web, healthy: 3, onNode: 2),
+            NodeUtilizationRange(most: 90, least: 10)
         ),
         .relocated(pod: pod, hasLeft: true),
-        .rebalanced(Rebalance(pods: 4, before: Fullness(most: 90, least: 10), after: Fullness(most: 60, least: 40))),
+        .rebalanced(
+            RebalanceSummary(
+                pods: 4,
+                before: NodeUtilizationRange(most: 90, least: 10),
+                after: NodeUtilizationRange(most: 60, least: 40)
+            )
+        ),
     ]
 
-    private static func json(of event: Event) -> String {
+    private static func json(of event: RunEvent) -> String {
         switch event {
         case .waveAdmitted:
             #"{"waveAdmitted":{"healthy":[{"healthy":3,"waiting":1,"workload":"Deployment shop/web"}],"#
@@ -191,7 +197,7 @@ struct JournalFormatTests {
         }
     }
 
-    private static let effects: [Effect] = [
+    private static let effects: [RunEffect] = [
         .prove(wave: 2),
         .invite(nodes: ["w-1"], wave: 2),
         .knock(gate: "errors", place: .node("w-1")),
@@ -213,7 +219,7 @@ struct JournalFormatTests {
         .conclude(.aborted),
     ]
 
-    private static func json(of effect: Effect) -> String {
+    private static func json(of effect: RunEffect) -> String {
         switch effect {
         case .prove: #"{"prove":{"wave":2}}"#
         case .invite: #"{"invite":{"nodes":["w-1"],"wave":2}}"#

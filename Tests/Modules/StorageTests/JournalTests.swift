@@ -4,24 +4,24 @@ import Storage
 import Testing
 
 struct JournalTests {
-    private let site = Site()
+    private let site = TemporaryStateFolder()
 
     @Test func `every kind of event comes back as it was, in the order it was written`() async throws {
         // There are 35 cases: stepFinished stands there twice.
-        #expect(Set(Examples.events.map { event in "\(event)".prefix { $0 != "(" } }).count == 36)
+        #expect(Set(JournalExamples.events.map { event in "\(event)".prefix { $0 != "(" } }).count == 36)
         let journal = try await site.begun()
         // Falling times: the order is that of writing, not of the clock.
-        let entries = Examples.events.enumerated().map { RecordedEvent(at: at(Int64(100 - $0)), event: $1) }
+        let entries = JournalExamples.events.enumerated().map { RecordedEvent(at: at(Int64(100 - $0)), event: $1) }
         for entry in entries { try await journal.record(entry.event, run: "r-1", at: entry.at) }
         #expect(try await journal.events(of: "r-1") == entries)
     }
 
     @Test func `every effect comes back as it was, numbered together with the events`() async throws {
         let journal = try await site.begun([.cordoned(node: "w-1")])
-        for effect in Examples.effects { try await journal.intend(effect) }
+        for effect in JournalExamples.effects { try await journal.intend(effect) }
         try await journal.record(.finished)
         let intents = try await journal.intents(of: "r-1")
-        #expect(intents.map(\.effect) == Examples.effects && intents.allSatisfy { $0.at == at(1) })
+        #expect(intents.map(\.effect) == JournalExamples.effects && intents.allSatisfy { $0.at == at(1) })
         #expect(intents.map(\.sequence) == Array(2...14))
         #expect(try await journal.lastSequence(of: "r-1") == 15)
     }
@@ -38,28 +38,30 @@ struct JournalTests {
 
     @Test func `samples come back as they were`() async throws {
         let journal = try await site.begun()
-        for part in [0..<2, 2..<2, 2..<4] { try await journal.observe(Array(Examples.samples[part]), run: "r-1") }
-        #expect(try await journal.samples(of: "r-1") == Examples.samples)
+        for part in [0..<2, 2..<2, 2..<4] {
+            try await journal.observe(Array(JournalExamples.samples[part]), run: "r-1")
+        }
+        #expect(try await journal.samples(of: "r-1") == JournalExamples.samples)
     }
 
     /// The clock may have been ahead at the run before.
     @Test(arguments: [60, -10_800])
     func `the run that began last is the first of the list, and has its own entries`(start: Int64) async throws {
-        let (journal, later) = (try await site.begun(), Examples.run("r-0", at: start))
-        #expect(try await journal.lastRun() == Examples.run)
+        let (journal, later) = (try await site.begun(), JournalExamples.run("r-0", at: start))
+        #expect(try await journal.lastRun() == JournalExamples.run)
         try await journal.begin(later)
         try await journal.record(.interrupted, run: "r-0", at: at(61))
-        #expect(try await journal.runs() == [later, Examples.run])
-        #expect(try await [journal.lastRun(), journal.run("r-1")] == [later, Examples.run])
+        #expect(try await journal.runs() == [later, JournalExamples.run])
+        #expect(try await [journal.lastRun(), journal.run("r-1")] == [later, JournalExamples.run])
         #expect(try await journal.events().isEmpty)
         #expect(try await [journal.lastSequence(of: "r-0"), journal.lastSequence(of: "r-1")] == [1, 0])
     }
 
     @Test func `a run may begin again as it is, but not as another`() async throws {
         let journal = try await site.begun()
-        try await journal.begin(Examples.run)
+        try await journal.begin(JournalExamples.run)
         #expect(try await journal.runs().count == 1)
-        var other = Examples.run
+        var other = JournalExamples.run
         other.cluster = "customer-b"
         await #expect(throws: HistoryError.runExists(file: site.file, run: "r-1")) { try await journal.begin(other) }
     }
@@ -68,7 +70,7 @@ struct JournalTests {
         let (journal, missing) = (try site.open(), HistoryError.noSuchRun(file: site.file, run: "r-1"))
         await #expect(throws: missing) { try await journal.record(.finished) }
         await #expect(throws: missing) { try await journal.intend(.cordon(node: "w")) }
-        await #expect(throws: missing) { try await journal.observe(Examples.samples, run: "r-1") }
+        await #expect(throws: missing) { try await journal.observe(JournalExamples.samples, run: "r-1") }
         await #expect(throws: missing) { try await journal.run("r-1") }
         #expect(try await journal.events().isEmpty)
     }

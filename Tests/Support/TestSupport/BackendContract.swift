@@ -12,16 +12,16 @@ package enum BackendContract: CaseIterable, Sendable, CustomTestStringConvertibl
     case following
 
     /// Two clients of one cluster, which nobody has locked.
-    package struct Site {
-        fileprivate let one: any Backend
-        fileprivate let other: any Backend
+    package struct ClientPair {
+        fileprivate let one: any ClusterBackend
+        fileprivate let other: any ClusterBackend
         fileprivate let node: String
-        fileprivate let time: LeapTime
+        fileprivate let time: AutoAdvancingClock
 
         /// - Parameters:
         ///   - node: one that is in service.
         ///   - time: the clock of both clients.
-        package init(_ one: any Backend, _ other: any Backend, node: String, time: LeapTime) {
+        package init(_ one: any ClusterBackend, _ other: any ClusterBackend, node: String, time: AutoAdvancingClock) {
             (self.one, self.other, self.node, self.time) = (one, other, node, time)
         }
     }
@@ -37,7 +37,7 @@ package enum BackendContract: CaseIterable, Sendable, CustomTestStringConvertibl
         }
     }
 
-    package func hold(at site: Site) async throws {
+    package func hold(at site: ClientPair) async throws {
         switch self {
         case .cordon: try await site.cordon()
         case .missingNode: try await site.missingNode()
@@ -49,7 +49,7 @@ package enum BackendContract: CaseIterable, Sendable, CustomTestStringConvertibl
     }
 }
 
-extension BackendContract.Site {
+extension BackendContract.ClientPair {
     /// With characters that not every store takes as they are.
     private static let holder = "run-1 (kim@desk)"
 
@@ -100,7 +100,7 @@ extension BackendContract.Site {
         #expect(try await other.breakLock(ofWhoIsCalled: "run-1") == nil)
         if !next.isEmpty { #expect(try await refusal(of: next, by: other) == nil) }
         try await pass()
-        await #expect(throws: ControlError.fenced(by: next)) { try await one.cordon(node: node, owner: "run-1") }
+        await #expect(throws: ClusterAPIError.fenced(by: next)) { try await one.cordon(node: node, owner: "run-1") }
         #expect(try await other.readNode(node)?.unschedulable == false)
         if !next.isEmpty { try await other.releaseLease(holder: next) }
         // Though it is free by now.
@@ -126,7 +126,7 @@ extension BackendContract.Site {
     }
 
     /// - Returns: who has the lease in place of `holder`; nil where it has got it.
-    private func refusal(of holder: String, by backend: any Backend) async throws -> String? {
+    private func refusal(of holder: String, by backend: any ClusterBackend) async throws -> String? {
         let outcome = try await backend.acquireLease(holder: holder, duration: .seconds(600))
         return if case .heldBy(let other, _) = outcome { other } else { nil }
     }

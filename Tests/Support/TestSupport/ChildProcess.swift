@@ -6,7 +6,7 @@ package import Foundation
 /// Foundation's `Process` takes it for the end when a child closes the descriptors it inherited, as sshd and ssh-agent
 /// do first thing, and then waits for that child before it tells of the end of any other.
 package struct ChildProcess: Sendable {
-    package struct Failure: Error {
+    package struct SpawnError: Error {
         package let executable: String
         package let code: Int32
     }
@@ -63,7 +63,7 @@ package struct ChildProcess: Sendable {
         posix_spawnattr_setsigmask(&attributes, &none)
         posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
         let code = posix_spawn(&id, words[0], &actions, &attributes, arguments + [nil], environment + [nil])
-        guard code == 0 else { throw Failure(executable: words[0], code: code) }
+        guard code == 0 else { throw SpawnError(executable: words[0], code: code) }
         return id
     }
 

@@ -4,7 +4,7 @@ import Support
 import Synchronization
 
 /// Time that leaps to the end of each wait.
-package final class LeapTime: Timepiece {
+package final class AutoAdvancingClock: WallClock {
     private let state: Mutex<(now: Instant, waits: [Duration])>
     private let longest: Duration?
     private let onWait: @Sendable (Int) async throws -> Void
@@ -27,7 +27,7 @@ package final class LeapTime: Timepiece {
     package var waits: [Duration] { state.withLock(\.waits) }
 
     package func sleep(until instant: Instant) async throws {
-        if let longest, instant.since(now) > longest { try await HandTime().sleep(until: instant) }
+        if let longest, instant.since(now) > longest { try await ManualClock().sleep(until: instant) }
         try Task.checkCancellation()
         let number = state.withLock { state in
             state.waits.append(instant.since(state.now))
@@ -40,10 +40,10 @@ package final class LeapTime: Timepiece {
 }
 
 /// Time that a test moves by hand. Whoever waits is woken when it has been moved far enough, or when cancelled.
-package final class HandTime: Timepiece {
-    private typealias Wait = (end: Instant, bell: AsyncStream<Never>.Continuation)
+package final class ManualClock: WallClock {
+    private typealias PendingSleep = (end: Instant, bell: AsyncStream<Never>.Continuation)
 
-    private let state: Mutex<(now: Instant, waits: [Wait])>
+    private let state: Mutex<(now: Instant, waits: [PendingSleep])>
 
     package init(at start: Instant = Instant(milliseconds: 0)) { state = Mutex((start, [])) }
 

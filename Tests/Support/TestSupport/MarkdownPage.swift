@@ -2,7 +2,7 @@ import Foundation
 
 /// A page of the documentation, taken apart as far as its tests need it.
 package struct MarkdownPage: Sendable {
-    package enum Kind: Sendable {
+    package enum LineKind: Sendable {
         case blank
         case heading
         case table
@@ -17,7 +17,7 @@ package struct MarkdownPage: Sendable {
     package struct Line: Sendable {
         package let number: Int
         package let text: String
-        package let kind: Kind
+        package let kind: LineKind
     }
 
     /// Seen from the project's folder.
@@ -34,8 +34,8 @@ package struct MarkdownPage: Sendable {
     package init(path: String) throws {
         self.path = path
         let text = try Project.text(of: path)
-        var fence: Kind?
-        var last = Kind.blank
+        var fence: LineKind?
+        var last = LineKind.blank
         lines = text.split(separator: "\n", omittingEmptySubsequences: false).enumerated().map { index, text in
             if text.hasPrefix("```") {
                 let block = fence ?? (last == .comment ? .screen : .code)
@@ -49,7 +49,7 @@ package struct MarkdownPage: Sendable {
     }
 
     /// An indented line is code, unless it goes on with a paragraph.
-    private static func kind(of text: Substring, after last: Kind) -> Kind {
+    private static func kind(of text: Substring, after last: LineKind) -> LineKind {
         if text.allSatisfy(\.isWhitespace) { return .blank }
         if text.hasPrefix("#") { return .heading }
         if text.hasPrefix("|") { return .table }
@@ -86,17 +86,17 @@ extension MarkdownPage {
     /// A block that shows what the program prints. The comment above it has the command line:
     ///
     ///     <!-- screen: evenkeel plan maintenance --max-out 3 -->
-    package struct Screen: Sendable {
+    package struct OutputBlock: Sendable {
         package let command: String
         /// Places in ``MarkdownPage/lines`` of what is between the fences.
         package let range: Range<Int>
     }
 
-    package var screens: [Screen] {
+    package var screens: [OutputBlock] {
         lines.indices.compactMap { index in
             guard let command = lines[index].text.wholeMatch(of: /<!-- screen: (.+) -->/)?.1 else { return nil }
             let end = lines[(index + 2)...].firstIndex { $0.text.hasPrefix("```") } ?? lines.endIndex
-            return Screen(command: String(command), range: (index + 2)..<end)
+            return OutputBlock(command: String(command), range: (index + 2)..<end)
         }
     }
 }

@@ -1,7 +1,7 @@
 package import ClusterModel
 
 /// What a cluster's lease says.
-package struct LeaseTerms: Hashable, Sendable {
+package struct LeaseRecord: Hashable, Sendable {
     /// Empty for nobody.
     package var holder: String
     package var acquired: Instant?
@@ -15,7 +15,7 @@ package struct LeaseTerms: Hashable, Sendable {
     /// The lease that `holder` writes over `last`.
     ///
     /// A new holder has it since later than the last one, whatever the clock says. So whoever has an earlier time has lost it.
-    init(takenBy holder: String, after last: LeaseTerms?, for duration: Duration, at now: Instant) {
+    init(takenBy holder: String, after last: LeaseRecord?, for duration: Duration, at now: Instant) {
         let later = last?.acquired.map { max(now, $0 + .milliseconds(1)) } ?? now
         let acquired = last?.holder == holder ? last?.acquired ?? now : later
         self.init(holder: holder, acquired: acquired, renewed: now, duration: max(duration, .seconds(1)))
@@ -40,8 +40,8 @@ package protocol LeaseStore: Sendable {
     var secondLook: Duration? { get }
 
     /// - Returns: no terms where there is no lease.
-    func read() async throws -> (terms: LeaseTerms?, stored: Stored)
-    func write(_ terms: LeaseTerms, over stored: Stored) async throws
+    func read() async throws -> (terms: LeaseRecord?, stored: Stored)
+    func write(_ terms: LeaseRecord, over stored: Stored) async throws
     /// Leaves the lease to nobody.
     func clear(_ stored: Stored) async throws
     /// Runs a read and its write again after a conflict, or after a failure that may pass.

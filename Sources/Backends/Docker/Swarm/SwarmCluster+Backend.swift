@@ -1,7 +1,7 @@
 import BackendAPI
 import HTTP
 
-extension SwarmCluster: Backend {
+extension SwarmCluster: ClusterBackend {
     package var system: String { "Docker Swarm" }
     package var clusterName: String { "swarm" }
     /// A manager marks a node as down after three missed heartbeats of 5 s (`--dispatcher-heartbeat`).

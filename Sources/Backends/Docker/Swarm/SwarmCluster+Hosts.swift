@@ -32,7 +32,7 @@ extension SwarmCluster {
     /// The engine stops what is left in the same moment: tasks of global services, and those that come back with the host.
     package func vacate(node: String, owner: String) async throws {
         guard let host = try await host(named: node) else { return }
-        try await giveBackServices(ServiceLoan.awayLabel, host.id)
+        try await giveBackServices(TemporaryServiceChange.awayLabel, host.id)
         var isOurs = false
         try await changeHost(host.id) { host in
             isOurs = host.availability != .active && host.labels[SwarmNode.ownerLabel] == owner
@@ -55,7 +55,7 @@ extension SwarmCluster {
             try await recall(host)
             return .foreign(owner: host.labels[SwarmNode.ownerLabel])
         }
-        try await giveBackServices(ServiceLoan.awayLabel, host.id)
+        try await giveBackServices(TemporaryServiceChange.awayLabel, host.id)
         let isAwaited = try await state().hasWaitingTask
         var outcome = UncordonOutcome.nothingToDo
         try await changeHost(host.id) { host in
@@ -77,7 +77,7 @@ extension SwarmCluster {
             return isAwaited
                 ? host.spec(.active, owner: nil, opensAt: end) : host.spec(.pause, owner: owner, opensAt: end)
         }
-        if lease.fence.holder == nil { try await giveBackServices(ServiceLoan.homeLabel, host.id) }
+        if lease.fence.holder == nil { try await giveBackServices(TemporaryServiceChange.homeLabel, host.id) }
         return outcome
     }
 
@@ -87,7 +87,7 @@ extension SwarmCluster {
 
     /// A run that can go on finds its host by its own cordon, and its services as it has left them.
     private func recall(_ host: SwarmNode) async throws {
-        try await giveBackServices(ServiceLoan.awayLabel, host.id, butOf: host.labels[SwarmNode.ownerLabel])
+        try await giveBackServices(TemporaryServiceChange.awayLabel, host.id, butOf: host.labels[SwarmNode.ownerLabel])
     }
 
     package func settle() async throws {
@@ -121,7 +121,7 @@ extension SwarmCluster {
     private func refuseLate(in state: SwarmState) throws {
         let late = state.nodes.filter { state.isSettling($0) }
         if late.isEmpty { return }
-        throw ControlError.unexpected(
+        throw ClusterAPIError.unexpected(
             "not back in service after \(Self.patienceForReturn.components.seconds / 60) min: "
                 + "\(late.map { state.trouble(of: $0) }.joined(separator: "; ")), and repeat this"
         )
@@ -137,10 +137,10 @@ extension SwarmState {
 
     /// Why the host is not as it was before, and what to do.
     fileprivate func trouble(of host: SwarmNode) -> String {
-        if let moving = services.first(where: { $0.labels[ServiceLoan.awayLabel + host.id] != nil })?.name {
+        if let moving = services.first(where: { $0.labels[TemporaryServiceChange.awayLabel + host.id] != nil })?.name {
             return "\(name(of: host)): \(moving) still starts a new task: look at `docker service ps \(moving)`"
         }
-        let missing = services.first { $0.labels[ServiceLoan.homeLabel + host.id] != nil }?.name
+        let missing = services.first { $0.labels[TemporaryServiceChange.homeLabel + host.id] != nil }?.name
         guard host.availability == .active, let missing else {
             return "\(name(of: host)): bring it up, or remove it with `docker node rm --force`"
         }

@@ -12,7 +12,7 @@ extension SwarmCluster {
         do {
             try await engines.stop(task.container, on: host.hostName, address: host.address)
             return .admitted
-        } catch let error as ControlError {
+        } catch let error as ClusterAPIError {
             return .denied(message: "the job \(service.name) can only be stopped on its host: \(error)")
         }
     }

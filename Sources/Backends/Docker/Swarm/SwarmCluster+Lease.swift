@@ -4,7 +4,7 @@ import Foundation
 import HTTP
 
 extension SwarmCluster: LeasingBackend {
-    package var leaseStore: any LeaseStore { ConfigLease(cluster: self) }
+    package var leaseStore: any LeaseStore { SwarmLeaseStore(cluster: self) }
 
     /// The run that has the swarm by this client, without the machine where it is at work; nil for none.
     var holdingRun: String? { lease.fence.holder.map { String($0.prefix { $0 != " " }) } }
@@ -12,21 +12,21 @@ extension SwarmCluster: LeasingBackend {
 
 /// The swarm's lease: the labels of a config which no service uses. Each write names the version that it replaces, and two of
 /// one name cannot be made.
-struct ConfigLease: LeaseStore {
+struct SwarmLeaseStore: LeaseStore {
     private static let name = "evenkeel-lease"
     /// A config has to hold something; this cannot be changed afterwards.
     private static let content = "Its labels say which run of evenkeel has the swarm."
 
     let cluster: SwarmCluster
     /// How long all managers may be silent.
-    var patience = ManagerAPI.patience
+    var patience = SwarmManagerClient.patience
 
-    func read() async throws -> (terms: LeaseTerms?, stored: JSONValue?) {
+    func read() async throws -> (terms: LeaseRecord?, stored: JSONValue?) {
         // The filter also finds longer names.
         let configs = try await cluster.list("/configs", where: ["name": [Self.name]], patience: patience)
         guard let config = configs.first(where: { $0["Spec"]["Name"].text == Self.name }) else { return (nil, nil) }
         let labels = config["Spec"]["Labels"].labels
-        let terms = LeaseTerms(
+        let terms = LeaseRecord(
             holder: labels["evenkeel.holder"] ?? "",
             acquired: labels["evenkeel.acquired"].flatMap { Instant(text: $0) },
             renewed: labels["evenkeel.renewed"].flatMap { Instant(text: $0) },
@@ -35,7 +35,7 @@ struct ConfigLease: LeaseStore {
         return (terms, config)
     }
 
-    func write(_ terms: LeaseTerms, over config: JSONValue?) async throws {
+    func write(_ terms: LeaseRecord, over config: JSONValue?) async throws {
         var labels: [String: JSONValue] = [
             "evenkeel.holder": .string(terms.holder),
             "evenkeel.seconds": .string("\(terms.duration.components.seconds)"),
@@ -49,15 +49,17 @@ struct ConfigLease: LeaseStore {
         let path = config.map { "/configs/\($0["ID"].text)/update?version=\($0["Version"]["Index"].count)" }
         let answer = try await cluster.api.exchange(.POST, path ?? "/configs/create", try spec.data, patience: patience)
         // Somebody has made it, or taken it away, since it was looked for.
-        if answer.isConflict || answer.status == 409 || answer.status == 404 { throw Conflict() }
-        guard answer.isSuccess else { throw ControlError.unexpected("the lease cannot be written: \(answer.message)") }
+        if answer.isConflict || answer.status == 409 || answer.status == 404 { throw SwarmUpdateConflictError() }
+        guard answer.isSuccess else {
+            throw ClusterAPIError.unexpected("the lease cannot be written: \(answer.message)")
+        }
     }
 
     func clear(_ config: JSONValue?) async throws {
         guard let config else { return }
         let answer = try await cluster.api.exchange(.DELETE, "/configs/\(config["ID"].text)")
         guard answer.isSuccess || answer.status == 404 else {
-            throw ControlError.unexpected("the lease cannot be given back: \(answer.message)")
+            throw ClusterAPIError.unexpected("the lease cannot be given back: \(answer.message)")
         }
     }
 

@@ -27,7 +27,7 @@ extension SwarmCluster {
         var departure = departure(of: service, uid)
         if departure == .stay {
             // Another host may have come back since the swarm was seen last. Then this service, or others here, can move there.
-            let present = SwarmReader(try await state()).cluster()
+            let present = SwarmSnapshotBuilder(try await state()).cluster()
             sight.withLock { $0 = present }
             departure = self.departure(of: service, uid)
         }
@@ -38,7 +38,7 @@ extension SwarmCluster {
             }
             try await send(service, away: host.id, for: owner, by: departure)
             return .admitted
-        } catch ControlError.unexpected(let message) {
+        } catch ClusterAPIError.unexpected(let message) {
             return .denied(message: message)
         }
     }
@@ -46,14 +46,14 @@ extension SwarmCluster {
     /// A swarm counts no budgets that this could pass.
     package func delete(pod: PodID, uid: String) async throws -> EvictionOutcome { try await evict(pod: pod, uid: uid) }
 
-    private func departure(of service: SwarmService, _ task: String) -> Departure {
-        Departure(of: service, task: task, in: sight.withLock { $0 })
+    private func departure(of service: SwarmService, _ task: String) -> TaskMoveStrategy {
+        TaskMoveStrategy(of: service, task: task, in: sight.withLock { $0 })
     }
 
     /// Whether tasks of the service start at present, as another host leaves too: a write now might stop those that serve.
     private func isLeavingAnother(_ service: SwarmService, than host: String, for owner: String) async throws -> Bool {
-        if service.labels[ServiceLoan.awayLabel + host] == owner { return false }
-        if Succession.isStarting(try await tasks(of: service.id), besides: host) { return true }
+        if service.labels[TemporaryServiceChange.awayLabel + host] == owner { return false }
+        if TaskReplacementProgress.isStarting(try await tasks(of: service.id), besides: host) { return true }
         let now = time.now
         return sent.withLock { sent in
             if let last = sent[service.id], last.host != host, now.since(last.at) < Self.delayOfTasks { return true }
@@ -69,7 +69,7 @@ extension SwarmCluster {
         _ service: SwarmService,
         away host: String,
         for owner: String,
-        by departure: Departure
+        by departure: TaskMoveStrategy
     ) async throws {
         let present = try await tasks(of: service.id).filter(\.isLive)
         let count = present.count { $0.node == host }
@@ -80,9 +80,9 @@ extension SwarmCluster {
         // What runs there already would be sent away, too.
         let avoided = fresh.filter { id in !present.contains { $0.node == id } }
         try await changeService(service.id) { service in
-            if service.labels[ServiceLoan.awayLabel + host] == owner { return nil }
+            if service.labels[TemporaryServiceChange.awayLabel + host] == owner { return nil }
             return try (avoided + [host]).reduce(service.spec) { spec, host in
-                try ServiceLoan.away(spec, from: host, for: owner, by: departure, atOnce: atOnce)
+                try TemporaryServiceChange.away(spec, from: host, for: owner, by: departure, atOnce: atOnce)
             }
         }
     }
@@ -102,11 +102,12 @@ extension SwarmCluster {
                 other.isReplicated
             else { continue }
             // Two that fit nowhere else would wait for each other.
-            if other.labels[ServiceLoan.awayLabel + host.id] != nil || departure(of: other, task.id) != .stay {
+            if other.labels[TemporaryServiceChange.awayLabel + host.id] != nil || departure(of: other, task.id) != .stay
+            {
                 return .budgetSpent(message: "\(service.name) stays until \(other.name) has left \(host.hostName)")
             }
             // It cannot be bound to the host now, and would start elsewhere with an empty volume.
-            if Departure(of: other) == .stay, let refusal = other.refusalInUpdate { return refusal }
+            if TaskMoveStrategy(of: other) == .stay, let refusal = other.refusalInUpdate { return refusal }
             staying[other.id] = other
         }
         // All of them before the host stops them: elsewhere they would start with empty volumes.
@@ -119,10 +120,10 @@ extension SwarmCluster {
 
     /// The task of a service with data on the host starts again there, and nowhere else.
     private func keep(_ service: SwarmService, on host: String, for owner: String) async throws {
-        guard case .replicated(1) = service.mode, Departure(of: service) == .stay else { return }
+        guard case .replicated(1) = service.mode, TaskMoveStrategy(of: service) == .stay else { return }
         try await changeService(service.id) { service in
-            if service.labels[ServiceLoan.homeLabel + host] != nil { return nil }
-            return try ServiceLoan.home(service.spec, on: host, for: owner)
+            if service.labels[TemporaryServiceChange.homeLabel + host] != nil { return nil }
+            return try TemporaryServiceChange.home(service.spec, on: host, for: owner)
         }
     }
 
@@ -146,7 +147,7 @@ extension SwarmCluster {
 
     /// The same for a look that cannot wait: while new tasks are on their way, nothing is done.
     func giveBackServiceAtOnce(_ id: String, _ label: String, _ host: String, _ patience: Duration) async throws {
-        if Succession.isRisky(try await tasks(of: id, patience)) { return }
+        if TaskReplacementProgress.isRisky(try await tasks(of: id, patience)) { return }
         try await restoreService(id, label, host, patience)
     }
 
@@ -154,11 +155,11 @@ extension SwarmCluster {
         _ id: String,
         _ label: String,
         _ host: String,
-        _ patience: Duration = ManagerAPI.patience
+        _ patience: Duration = SwarmManagerClient.patience
     ) async throws {
         var isGivenBack = false
         try await changeService(id, patience: patience) { service in
-            let spec = try ServiceLoan.givenBack(service.spec, label, host)
+            let spec = try TemporaryServiceChange.givenBack(service.spec, label, host)
             isGivenBack = spec != nil
             return spec
         }
@@ -166,7 +167,10 @@ extension SwarmCluster {
         if isGivenBack { try await changeService(id, patience: patience) { $0.spec } }
     }
 
-    private func tasks(of service: String, _ patience: Duration = ManagerAPI.patience) async throws -> [SwarmTask] {
+    private func tasks(
+        of service: String,
+        _ patience: Duration = SwarmManagerClient.patience
+    ) async throws -> [SwarmTask] {
         try await list("/tasks", where: ["service": [service]], patience: patience).map { SwarmTask(json: $0) }
     }
 
@@ -180,14 +184,14 @@ extension SwarmCluster {
         let start = time.now
         while true {
             let tasks = try await tasks(of: service)
-            if !Succession.isRisky(tasks) { return }
-            let isOwn = Succession(tasks, from: host).isRisky
+            if !TaskReplacementProgress.isRisky(tasks) { return }
+            let isOwn = TaskReplacementProgress(tasks, from: host).isRisky
             let patience = isOwn ? Self.patienceForSuccessors : Self.patienceForOthers
             if time.now.since(start) >= patience || isHurried.load(ordering: .relaxed) { break }
             try await time.sleep(until: time.now + .milliseconds(250))
         }
         let name = try await read("/services/\(service)").map { SwarmService(json: $0).name } ?? service
-        throw ControlError.denied(
+        throw ClusterAPIError.denied(
             "\(name) still starts its new task, and the old one serves on: "
                 + "look at `docker service ps \(name)`, and repeat this"
         )
@@ -218,7 +222,7 @@ extension SwarmService {
     }
 }
 
-extension Departure {
+extension TaskMoveStrategy {
     /// A task without another place goes down with its host, as the plan has said.
     ///
     /// - Parameter cluster: as it was seen last; nil where nobody has looked.

@@ -10,10 +10,10 @@ import Synchronization
 /// Swarm can empty a host only at once. This empties it service by service: see ``ServiceLoan`` for how.
 package final class SwarmCluster: Sendable {
     let api: any SwarmAPI
-    let time: any Timepiece
+    let time: any WallClock
     /// Nil where only the managers can be reached.
-    let engines: (any HostEngines)?
-    package let lease: LeaseKeeper
+    let engines: (any HostContainerStopper)?
+    package let lease: LeaseManager
     /// What was seen last by whoever follows the swarm.
     let sight = Mutex<Cluster?>(nil)
     /// Services whose move had stopped when they were seen last, and who made no new try by themselves.
@@ -34,27 +34,27 @@ package final class SwarmCluster: Sendable {
     ///   - passedOver: told why a manager was left for another one.
     /// - Throws: `ControlError`, one line each.
     package static func connect(
-        by routes: [any EngineRoute],
-        hosts: HostRoute? = nil,
-        time: any Timepiece,
+        by routes: [any DockerRoute],
+        hosts: HostRouteProvider? = nil,
+        time: any WallClock,
         passedOver: @escaping @Sendable (String) -> Void = { _ in }
     ) async throws -> SwarmCluster {
-        let api = ManagerAPI(routes, time: time, passedOver: passedOver)
+        let api = SwarmManagerClient(routes, time: time, passedOver: passedOver)
         do {
             // At the start a wrong name is likelier than an election.
             _ = try await api.exchange(.GET, "/swarm", patience: .seconds(5))
-            return SwarmCluster(api, engines: hosts.map(RoutedEngines.init(route:)), time: time)
+            return SwarmCluster(api, engines: hosts.map(LazyConnectingContainerStopper.init(route:)), time: time)
         } catch {
             await api.close()
             throw error
         }
     }
 
-    init(_ api: any SwarmAPI, engines: (any HostEngines)? = nil, time: any Timepiece) {
+    init(_ api: any SwarmAPI, engines: (any HostContainerStopper)? = nil, time: any WallClock) {
         self.api = api
         self.engines = engines
         self.time = time
-        lease = LeaseKeeper(time: time)
+        lease = LeaseManager(time: time)
     }
 
     package func shutdown() async { await api.close() }
@@ -64,13 +64,13 @@ package final class SwarmCluster: Sendable {
 
 extension SwarmCluster {
     /// - Returns: nil where the swarm has no such object.
-    func read(_ path: String, patience: Duration = ManagerAPI.patience) async throws -> JSONValue? {
+    func read(_ path: String, patience: Duration = SwarmManagerClient.patience) async throws -> JSONValue? {
         let answer = try await api.exchange(.GET, path, patience: patience)
         if answer.status == 404 { return nil }
-        guard answer.isSuccess else { throw ControlError.unexpected("GET \(path): \(answer.message)") }
+        guard answer.isSuccess else { throw ClusterAPIError.unexpected("GET \(path): \(answer.message)") }
         do { return try JSONValue(answer.body) } catch {
             DebugLog.dropped(error)
-            throw ControlError.unexpected("GET \(path): the engine answered no JSON")
+            throw ClusterAPIError.unexpected("GET \(path): the engine answered no JSON")
         }
     }
 
@@ -78,7 +78,7 @@ extension SwarmCluster {
     func list(
         _ path: String,
         where filters: [String: [String]] = [:],
-        patience: Duration = ManagerAPI.patience
+        patience: Duration = SwarmManagerClient.patience
     ) async throws -> [JSONValue] {
         if filters.isEmpty { return try await read(path, patience: patience)?.elements ?? [] }
         let text = try JSONValue.object(filters.mapValues { .array($0.map { .string($0) }) }).data
@@ -87,7 +87,7 @@ extension SwarmCluster {
     }
 
     /// Everything that the picture is made of, within a few requests.
-    func state(patience: Duration = ManagerAPI.patience) async throws -> SwarmState {
+    func state(patience: Duration = SwarmManagerClient.patience) async throws -> SwarmState {
         async let hosts = list("/nodes", patience: patience)
         async let services = list("/services", patience: patience)
         async let swarm = read("/swarm", patience: patience)
@@ -108,7 +108,7 @@ extension SwarmCluster {
 
     func host(named name: String) async throws -> SwarmNode? {
         let nodes = try await list("/nodes").map { SwarmNode(json: $0) }
-        guard let id = HostNames(nodes).id(of: name) else { return nil }
+        guard let id = SwarmHostNames(nodes).id(of: name) else { return nil }
         return nodes.first { $0.id == id }
     }
 
@@ -131,7 +131,7 @@ extension SwarmCluster {
     @discardableResult
     func changeHost(
         _ id: String,
-        patience: Duration = ManagerAPI.patience,
+        patience: Duration = SwarmManagerClient.patience,
         _ change: (SwarmNode) throws -> JSONValue?
     ) async throws -> Bool {
         try await persist {
@@ -146,7 +146,7 @@ extension SwarmCluster {
     @discardableResult
     func changeService(
         _ id: String,
-        patience: Duration = ManagerAPI.patience,
+        patience: Duration = SwarmManagerClient.patience,
         _ change: (SwarmService) throws -> JSONValue?
     ) async throws -> Bool {
         try await persist {
@@ -159,21 +159,23 @@ extension SwarmCluster {
 
     func persist<Value>(_ body: () async throws -> Value) async throws -> Value {
         for attempt in 1...30 {
-            do { return try await body() } catch let conflict as Conflict {
+            do { return try await body() } catch let conflict as SwarmUpdateConflictError {
                 DebugLog.retry("docker", attempt: attempt, error: conflict)
             }
         }
-        throw ControlError.unreachable("the swarm changes faster than it can be written to")
+        throw ClusterAPIError.unreachable("the swarm changes faster than it can be written to")
     }
 
     /// - Returns: false where what is to be changed is gone.
     /// - Throws: `Conflict`, `ControlError`.
     private func write(_ path: String, _ spec: JSONValue, _ patience: Duration) async throws -> Bool {
-        try await lease.require(in: ConfigLease(cluster: self, patience: patience))
+        try await lease.require(in: SwarmLeaseStore(cluster: self, patience: patience))
         let answer = try await api.exchange(.POST, path, try spec.data, patience: patience)
-        if answer.isConflict { throw Conflict() }
+        if answer.isConflict { throw SwarmUpdateConflictError() }
         if answer.status == 404 { return false }
-        guard answer.isSuccess else { throw ControlError.unexpected("the swarm refuses a change: \(answer.message)") }
+        guard answer.isSuccess else {
+            throw ClusterAPIError.unexpected("the swarm refuses a change: \(answer.message)")
+        }
         return true
     }
 }

@@ -1,5 +1,5 @@
 /// What the API tells of a cluster and what it runs, as far as it is used here.
-struct ECSClusterObject: Decodable, Hashable, Sendable {
+struct ECSClusterDescription: Decodable, Hashable, Sendable {
     var clusterArn: String
     var clusterName: String
     var status: String?
@@ -20,13 +20,13 @@ struct ECSAttribute: Codable, Hashable, Sendable {
 
 /// A host with ECS's agent.
 struct ContainerInstance: Decodable, Hashable, Sendable {
-    struct Resource: Decodable, Hashable, Sendable {
+    struct RegisteredResource: Decodable, Hashable, Sendable {
         var name: String
         var integerValue: Int64?
         var stringSetValue: [String]?
     }
 
-    struct Versions: Decodable, Hashable, Sendable {
+    struct VersionInfo: Decodable, Hashable, Sendable {
         var agentVersion: String?
         var dockerVersion: String?
     }
@@ -38,9 +38,9 @@ struct ContainerInstance: Decodable, Hashable, Sendable {
     var agentConnected: Bool?
     var version: Int64?
     var attributes: [ECSAttribute]?
-    var registeredResources: [Resource]?
+    var registeredResources: [RegisteredResource]?
     var capacityProviderName: String?
-    var versionInfo: Versions?
+    var versionInfo: VersionInfo?
 
     /// The run that keeps the host from service.
     static let ownerAttribute = "evenkeel.cordoned-by"
@@ -70,14 +70,14 @@ struct ContainerInstance: Decodable, Hashable, Sendable {
 
 /// Where hosts come from.
 struct CapacityProvider: Decodable, Hashable, Sendable {
-    struct Managed: Decodable, Hashable, Sendable {}
-    struct Scaling: Decodable, Hashable, Sendable { var status: String? }
-    struct Group: Decodable, Hashable, Sendable { var managedScaling: Scaling? }
+    struct ManagedInstancesProvider: Decodable, Hashable, Sendable {}
+    struct ManagedScaling: Decodable, Hashable, Sendable { var status: String? }
+    struct AutoScalingGroupProvider: Decodable, Hashable, Sendable { var managedScaling: ManagedScaling? }
 
     var name: String
     /// AWS maintains the hosts itself.
-    var managedInstancesProvider: Managed?
-    var autoScalingGroupProvider: Group?
+    var managedInstancesProvider: ManagedInstancesProvider?
+    var autoScalingGroupProvider: AutoScalingGroupProvider?
 
     /// It ends hosts that run no tasks.
     var scales: Bool { autoScalingGroupProvider?.managedScaling?.status == "ENABLED" }
@@ -110,17 +110,17 @@ struct ECSService: Decodable, Hashable, Sendable {
         var rolloutState: String?
     }
 
-    struct Limits: Decodable, Hashable, Sendable {
+    struct DeploymentConfiguration: Decodable, Hashable, Sendable {
         var minimumHealthyPercent: Int?
         var maximumPercent: Int?
     }
 
-    struct Constraint: Decodable, Hashable, Sendable {
+    struct PlacementConstraint: Decodable, Hashable, Sendable {
         var type: String
         var expression: String?
     }
 
-    struct ProviderShare: Decodable, Hashable, Sendable {
+    struct CapacityProviderStrategyItem: Decodable, Hashable, Sendable {
         var capacityProvider: String
         var weight: Int?
         var base: Int?
@@ -138,9 +138,9 @@ struct ECSService: Decodable, Hashable, Sendable {
     var schedulingStrategy: String?
     var taskDefinition: String?
     var deployments: [Deployment]?
-    var deploymentConfiguration: Limits?
-    var placementConstraints: [Constraint]?
-    var capacityProviderStrategy: [ProviderShare]?
+    var deploymentConfiguration: DeploymentConfiguration?
+    var placementConstraints: [PlacementConstraint]?
+    var capacityProviderStrategy: [CapacityProviderStrategyItem]?
     var events: [Event]?
 
     var isDaemon: Bool { schedulingStrategy == "DAEMON" }
@@ -166,7 +166,7 @@ struct ECSService: Decodable, Hashable, Sendable {
 /// What a task is made of; a revision never changes.
 struct TaskDefinition: Decodable, Hashable, Sendable {
     struct Container: Decodable, Hashable, Sendable {
-        struct Port: Decodable, Hashable, Sendable {
+        struct PortMapping: Decodable, Hashable, Sendable {
             var containerPort: Int?
             var hostPort: Int?
             var `protocol`: String?
@@ -174,7 +174,7 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
 
         struct HealthCheck: Decodable, Hashable, Sendable { var command: [String]? }
 
-        struct Need: Decodable, Hashable, Sendable {
+        struct ResourceRequirement: Decodable, Hashable, Sendable {
             var type: String
             var value: String
         }
@@ -183,22 +183,22 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
         var memory: Int64?
         var memoryReservation: Int64?
         var essential: Bool?
-        var portMappings: [Port]?
+        var portMappings: [PortMapping]?
         var healthCheck: HealthCheck?
         var stopTimeout: Int?
-        var resourceRequirements: [Need]?
+        var resourceRequirements: [ResourceRequirement]?
     }
 
     struct Volume: Decodable, Hashable, Sendable {
-        struct Host: Decodable, Hashable, Sendable { var sourcePath: String? }
-        struct Docker: Decodable, Hashable, Sendable {
+        struct HostVolumeProperties: Decodable, Hashable, Sendable { var sourcePath: String? }
+        struct DockerVolumeConfiguration: Decodable, Hashable, Sendable {
             var scope: String?
             var driver: String?
         }
 
         var name: String?
-        var host: Host?
-        var dockerVolumeConfiguration: Docker?
+        var host: HostVolumeProperties?
+        var dockerVolumeConfiguration: DockerVolumeConfiguration?
 
         /// On another host the task begins with what lies there.
         var isOfHost: Bool {
@@ -217,7 +217,7 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
     var memory: String?
     var networkMode: String?
     var containerDefinitions: [Container]?
-    var placementConstraints: [ECSService.Constraint]?
+    var placementConstraints: [ECSService.PlacementConstraint]?
     /// What a host must have.
     var requiresAttributes: [ECSAttribute]?
     var volumes: [Volume]?

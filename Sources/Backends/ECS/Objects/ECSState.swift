@@ -1,6 +1,6 @@
 /// What AWS knows of the cluster, as it answered.
 struct ECSState: Hashable, Sendable {
-    var cluster: ECSClusterObject
+    var cluster: ECSClusterDescription
     var instances: [ContainerInstance]
     /// All that have not stopped.
     var tasks: [ECSTask]

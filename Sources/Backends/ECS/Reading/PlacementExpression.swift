@@ -16,7 +16,7 @@ struct PlacementExpression {
 
     /// Nil where it asks for what changes all the time, or for something that nobody here knows.
     func holds(for host: ContainerInstance) -> Bool? {
-        var reading = Reading(tokens: tokens[...], host: host)
+        var reading = Evaluator(tokens: tokens[...], host: host)
         let result = reading.either()
         return reading.tokens.isEmpty && !reading.isBroken ? result : nil
     }
@@ -48,7 +48,7 @@ struct PlacementExpression {
     private static let signs = ["==", "!=", ">=", "<=", "=~", "!~", "&&", "||", ">", "<", "!", "(", ")", "[", "]", ","]
 
     /// Reads from left to right; what cannot be judged is nil, and may be of no weight.
-    private struct Reading {
+    private struct Evaluator {
         var tokens: ArraySlice<Token>
         let host: ContainerInstance
         var isBroken = false

@@ -17,14 +17,16 @@ package struct AWSCredentials: Hashable, Sendable {
 
     /// Reads what a credential process, a container's agent or a machine's metadata service answers.
     init?(json: Data) {
-        struct Answer: Decodable {
+        struct CredentialsResponse: Decodable {
             var AccessKeyId: String
             var SecretAccessKey: String
             var SessionToken: String?
             var Token: String?
             var Expiration: String?
         }
-        guard let answer = tryOrLog({ try JSONDecoder().decode(Answer.self, from: json) }) else { return nil }
+        guard let answer = tryOrLog({ try JSONDecoder().decode(CredentialsResponse.self, from: json) }) else {
+            return nil
+        }
         self.init(
             keyID: answer.AccessKeyId,
             secret: answer.SecretAccessKey,

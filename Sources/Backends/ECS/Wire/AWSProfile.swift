@@ -29,7 +29,7 @@ package struct AWSProfile: Hashable, Sendable {
         if let profile = AWSProfile(named ?? "default", environment: environment, home: home) { return profile }
         // Keys in the environment go before its profile.
         guard let named, name != nil || environment["AWS_ACCESS_KEY_ID"] == nil else { return nil }
-        throw ControlError.refused(
+        throw ClusterAPIError.refused(
             "\(name == nil ? variable ?? "" : "ecs.profile"): there is no profile \(named) in ~/.aws: "
                 + "`aws configure list-profiles` names them"
         )

@@ -9,14 +9,20 @@ package import Support
 package struct ECSAPI: Sendable {
     private let endpoint: URL
     private let region: String
-    private let identity: AWSIdentity
-    private let carrier: any WebCarrier
-    private let time: any Timepiece
+    private let identity: AWSCredentialProvider
+    private let carrier: any AWSTransport
+    private let time: any WallClock
 
     /// So long AWS may be silent, or ask to wait.
     private static let patience: Duration = .seconds(60)
 
-    package init(endpoint: URL, region: String, identity: AWSIdentity, carrier: any WebCarrier, time: some Timepiece) {
+    package init(
+        endpoint: URL,
+        region: String,
+        identity: AWSCredentialProvider,
+        carrier: any AWSTransport,
+        time: some WallClock
+    ) {
         (self.endpoint, self.region, self.identity) = (endpoint, region, identity)
         (self.carrier, self.time) = (carrier, time)
     }
@@ -24,18 +30,18 @@ package struct ECSAPI: Sendable {
     /// Asks again where AWS has too much to do, or does not answer.
     ///
     /// - Throws: `ControlError`.
-    func call<Answer: Decodable>(_ operation: String, _ question: ECSQuestion) async throws -> Answer {
+    func call<Answer: Decodable>(_ operation: String, _ question: ECSRequest) async throws -> Answer {
         let answer = try await send(operation, question)
         do { return try JSONDecoder().decode(Answer.self, from: answer) } catch {
             DebugLog.dropped(error)
-            throw ControlError.unexpected("\(operation): AWS answered something else than expected")
+            throw ClusterAPIError.unexpected("\(operation): AWS answered something else than expected")
         }
     }
 
     /// The same where the answer says nothing more.
-    func tell(_ operation: String, _ question: ECSQuestion) async throws { _ = try await send(operation, question) }
+    func tell(_ operation: String, _ question: ECSRequest) async throws { _ = try await send(operation, question) }
 
-    private func send(_ operation: String, _ question: ECSQuestion) async throws -> Data {
+    private func send(_ operation: String, _ question: ECSRequest) async throws -> Data {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let body = try encoder.encode(question)
@@ -44,14 +50,14 @@ package struct ECSAPI: Sendable {
         var attempt = 0
         while true {
             attempt += 1
-            let trouble: ControlError
+            let trouble: ClusterAPIError
             do {
                 let answer = try await exchange(operation, body)
-                guard let refusal = ECSRefusal(answer, of: operation, region: region) else { return answer.body }
+                guard let refusal = ECSErrorResponse(answer, of: operation, region: region) else { return answer.body }
                 if refusal.isOfCredentials { await identity.forget() }
                 guard refusal.mayPass else { throw refusal.error }
                 trouble = refusal.error
-            } catch let error as ControlError {
+            } catch let error as ClusterAPIError {
                 throw error
             } catch {
                 DebugLog.dropped(error)
@@ -67,18 +73,18 @@ package struct ECSAPI: Sendable {
         }
     }
 
-    private func exchange(_ operation: String, _ body: Data) async throws -> WebAnswer {
-        var request = WebRequest("POST", endpoint, body: body)
+    private func exchange(_ operation: String, _ body: Data) async throws -> AWSResponse {
+        var request = AWSRequest("POST", endpoint, body: body)
         request.headers["Content-Type"] = "application/x-amz-json-1.1"
         request.headers["X-Amz-Target"] = "AmazonEC2ContainerServiceV20141113.\(operation)"
-        let signature = RequestSignature(credentials: try await identity.credentials(), region: region, service: "ecs")
+        let signature = AWSRequestSigner(credentials: try await identity.credentials(), region: region, service: "ecs")
         signature.sign(&request, at: time.now)
         return try await carrier.carry(request)
     }
 }
 
 /// What requests ask for; each operation takes some of it.
-struct ECSQuestion: Encodable, Sendable {
+struct ECSRequest: Encodable, Sendable {
     var cluster: String?
     var clusters: [String]?
     var containerInstance: String?
@@ -101,21 +107,21 @@ struct ECSQuestion: Encodable, Sendable {
 }
 
 /// Why AWS did not do what was asked.
-struct ECSRefusal {
-    var error: ControlError
+struct ECSErrorResponse {
+    var error: ClusterAPIError
     /// The same may do better a little later.
     var mayPass: Bool
     var isOfCredentials: Bool
 
     /// Nil for a success.
-    init?(_ answer: WebAnswer, of operation: String, region: String) {
+    init?(_ answer: AWSResponse, of operation: String, region: String) {
         if answer.isSuccess { return nil }
-        struct Words: Decodable {
+        struct ErrorBody: Decodable {
             var __type: String?
             var message: String?
             var Message: String?
         }
-        let words = tryOrLog { try JSONDecoder().decode(Words.self, from: answer.body) }
+        let words = tryOrLog { try JSONDecoder().decode(ErrorBody.self, from: answer.body) }
         // As `com.amazonaws.ecs#ClusterNotFoundException`.
         let type = words?.__type?.split(separator: "#").last.map(String.init) ?? "status \(answer.status)"
         let text = words?.message ?? words?.Message ?? type

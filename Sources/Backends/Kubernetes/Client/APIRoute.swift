@@ -8,14 +8,14 @@ package protocol APIRoute: Sendable {
     /// Opens the way; again where what it led to before is of no use any more.
     ///
     /// - Throws: `ControlError`: `.unreachable` where it may do better a little later.
-    func open() async throws -> any APIDoor
+    func open() async throws -> any APIConnection
 
     /// Closes for good what the way itself keeps open.
     func close() async
 }
 
 /// Where a way leads.
-package protocol APIDoor: Sendable {
+package protocol APIConnection: Sendable {
     /// The server, and who asks it.
     var config: Kubeconfig { get }
     /// Where the server is dialled instead of at its URL's host and port; its certificate is held to the URL all the same.
@@ -41,13 +41,13 @@ package struct APIAddress: Hashable, Sendable {
 }
 
 /// A server that is dialled from here.
-struct DirectRoute: APIRoute, APIDoor {
+struct DirectRoute: APIRoute, APIConnection {
     let config: Kubeconfig
 
     var name: String { Self.plain(config.server) }
     var address: APIAddress? { nil }
 
-    func open() async throws -> any APIDoor { self }
+    func open() async throws -> any APIConnection { self }
     func isOpen() async -> Bool { true }
     func takeFailure() -> String? { nil }
     func close() async {}

@@ -2,7 +2,7 @@ import BackendAPI
 
 extension APIStatus {
     /// What a refused eviction means.
-    enum EvictionRefusal: Hashable {
+    enum EvictionErrorKind: Hashable {
         case outcome(EvictionOutcome)
         /// The pod may be another one by now, or only have changed: it must be looked at.
         case podChanged
@@ -12,7 +12,7 @@ extension APIStatus {
 
     /// Three answers share the code 429: only the one whose cause is the budget, and that names no time to wait, says
     /// that the budget is spent.
-    var evictionRefusal: EvictionRefusal {
+    var evictionRefusal: EvictionErrorKind {
         if isDenial || isWebhookFailure { return .outcome(.denied(message: message)) }
         switch code {
         case 404 where about == "pods" || about == "namespaces": return .outcome(.gone)

@@ -19,7 +19,7 @@ struct APIStatus: Sendable {
         var message: String
     }
 
-    init(_ answer: APITransport.Answer) {
+    init(_ answer: APITransport.Response) {
         tryOrLog {
             try answer.bytes.withUnsafeBufferPointer { bytes in
                 var cursor = JSONCursor(bytes)
@@ -91,22 +91,22 @@ extension APIStatus {
     }
 
     /// What a user reads, and whether asking again may help.
-    func setback(_ request: APITransport.Request, at server: String) -> Setback {
+    func setback(_ request: APITransport.Request, at server: String) -> RequestFailure {
         let line = "\(server): \(code) for \u{201C}\(request.purpose)\u{201D}: \(message)"
-        if isDenial { return Setback(error: .denied("\(server): may not \(request.purpose) now: \(message)")) }
+        if isDenial { return RequestFailure(error: .denied("\(server): may not \(request.purpose) now: \(message)")) }
         switch code {
         case 401:
             let fix = "get a new token or client certificate, and put it into the kubeconfig"
-            return Setback(error: .refused("\(server): 401, it does not accept the kubeconfig's user: \(fix)"))
+            return RequestFailure(error: .refused("\(server): 401, it does not accept the kubeconfig's user: \(fix)"))
         case 403:
             let fix = Self.file(for: request.purpose).map { "apply \($0)" } ?? "bind a role that allows it"
-            return Setback(error: .refused("\(server): 403, may not \(request.purpose) (\(message)): \(fix)"))
+            return RequestFailure(error: .refused("\(server): 403, may not \(request.purpose) (\(message)): \(fix)"))
         case 429, 502, 503, 504:
-            return Setback(error: .unreachable(line), mayPass: true, retryAfter: retryAfter)
+            return RequestFailure(error: .unreachable(line), mayPass: true, retryAfter: retryAfter)
         case 500...599:
             // The server's own backends failed: etcd between two leaders, or frozen; a webhook that is down.
-            return Setback(error: .unreachable(line), mayPass: true, retryAfter: retryAfter)
-        default: return Setback(error: .unexpected(line))
+            return RequestFailure(error: .unreachable(line), mayPass: true, retryAfter: retryAfter)
+        default: return RequestFailure(error: .unexpected(line))
         }
     }
 }

@@ -6,15 +6,15 @@ import Synchronization
 
 /// Carries requests to the API by one of the ways to it; by the next one where that leads nowhere.
 final class APITransport: Sendable {
-    private let ways: APIWays
-    private let time: any Timepiece
+    private let ways: APIFailover
+    private let time: any WallClock
     /// How far the server's clock was ahead of this machine's, as of the last answer.
     private let lead = Mutex(Duration.zero)
-    private let pacer: RequestPacer
-    private let access = AccessRecord()
+    private let pacer: RequestRateLimiter
+    private let access = TransientAuthErrorDetector()
     private let passedOver: @Sendable (String) -> Void
     /// Nil unless the command continues a run.
-    let serverWait: ServerWait?
+    let serverWait: APIServerWait?
 
     /// - Parameters:
     ///   - routes: in the order in which they are tried; at least one.
@@ -22,14 +22,14 @@ final class APITransport: Sendable {
     init(
         _ routes: [any APIRoute],
         userAgent: String,
-        time: any Timepiece,
-        rate: RequestRate,
-        serverWait: ServerWait? = nil,
+        time: any WallClock,
+        rate: RequestRateLimit,
+        serverWait: APIServerWait? = nil,
         passedOver: @escaping @Sendable (String) -> Void
     ) {
         self.time = time
-        pacer = RequestPacer(rate, time: time)
-        ways = APIWays(routes, userAgent: userAgent, time: time)
+        pacer = RequestRateLimiter(rate, time: time)
+        ways = APIFailover(routes, userAgent: userAgent, time: time)
         self.passedOver = passedOver
         self.serverWait = serverWait
     }
@@ -43,7 +43,7 @@ final class APITransport: Sendable {
     var serverTime: Instant { time.now + lead.withLock(\.self) }
 
     /// An answer says the time in whole seconds, and takes a while to arrive.
-    private func compareClocks(_ answer: Answer) {
+    private func compareClocks(_ answer: Response) {
         guard let date = answer.headers["date"].flatMap({ KubernetesClient.instant(httpDate: $0) }) else { return }
         let difference = date.since(time.now)
         lead.withLock { $0 = abs(difference.seconds) < Self.noticeable ? .zero : difference }
@@ -52,12 +52,12 @@ final class APITransport: Sendable {
     private static let noticeable = 5.0
 
     /// The way that requests take now.
-    func link() async throws -> APILink {
-        do { return try await ways.link() } catch let error as Setback { throw error.error }
+    func link() async throws -> APIServerClient {
+        do { return try await ways.link() } catch let error as RequestFailure { throw error.error }
     }
 
     /// Has the way looked at before the next request, and another one taken where there is one.
-    func doubt(_ link: APILink) async { await ways.doubt(link) }
+    func doubt(_ link: APIServerClient) async { await ways.doubt(link) }
 
     struct Request {
         var method: HTTPRequest.Method = .GET
@@ -74,7 +74,7 @@ final class APITransport: Sendable {
     }
 
     /// An answer that was read to its end.
-    struct Answer: Sendable {
+    struct Response: Sendable {
         var status: Int
         /// By name in lower case.
         var headers: [String: String]
@@ -86,7 +86,7 @@ final class APITransport: Sendable {
     /// Sends a request and reads the whole answer, a refusal too.
     ///
     /// - Throws: `Setback` where there is none.
-    func exchange(_ request: Request) async throws -> Answer {
+    func exchange(_ request: Request) async throws -> Response {
         try await pacer.awaitTurn(isUrgent: request.isUrgent)
         return try await onSomeWay { link in
             var answer = try await link.exchange(request)
@@ -104,7 +104,8 @@ final class APITransport: Sendable {
     }
 
     /// A new process cannot know whether it had a right before, so the server's readiness tells whether a refusal is final.
-    private func confirm(_ refusal: Answer, to request: Request, over link: APILink) async throws -> Answer {
+    private func confirm(_ refusal: Response, to request: Request, over link: APIServerClient) async throws -> Response
+    {
         guard try await Self.isReady(link) else {
             access.serverWasAway(at: time.now)
             return refusal
@@ -119,7 +120,7 @@ final class APITransport: Sendable {
     ///
     /// - Returns: false if the server is ready: then the error is about this request, and the usual timeout applies.
     /// - Throws: `ControlError` when the wait gives up.
-    func pausesForServer(after setback: Setback) async throws -> Bool {
+    func pausesForServer(after setback: RequestFailure) async throws -> Bool {
         guard let serverWait, serverWait.isActive else { return false }
         if !setback.isServersFault, await tryOrLog({ try await onSomeWay { try await Self.isReady($0) } }) == true {
             return false
@@ -129,7 +130,7 @@ final class APITransport: Sendable {
     }
 
     /// A proxy in front of the API may not pass `/readyz` on, and answers 404.
-    private static func isReady(_ link: APILink) async throws -> Bool {
+    private static func isReady(_ link: APIServerClient) async throws -> Bool {
         let answer = try await link.exchange(Request(path: "/readyz", purpose: "get /readyz", timeout: .seconds(5)))
         return answer.isSuccess || answer.status == 404
     }
@@ -141,7 +142,7 @@ final class APITransport: Sendable {
         _ request: Request,
         opened: () -> Void,
         _ take: ([UInt8]) async throws -> Bool
-    ) async throws -> Answer? {
+    ) async throws -> Response? {
         try await pacer.awaitTurn(isUrgent: request.isUrgent)
         return try await onSomeWay { link in
             let refusal = try await link.stream(
@@ -158,8 +159,8 @@ final class APITransport: Sendable {
     }
 
     /// As long as nothing was sent, each way is tried once; else whoever asks must decide whether it may be repeated.
-    private func onSomeWay<Value>(_ body: (APILink) async throws -> Value) async throws -> Value {
-        var setbacks: [Setback] = []
+    private func onSomeWay<Value>(_ body: (APIServerClient) async throws -> Value) async throws -> Value {
+        var setbacks: [RequestFailure] = []
         while true {
             do {
                 let link = try await ways.link()
@@ -167,18 +168,18 @@ final class APITransport: Sendable {
                     let value = try await body(link)
                     for setback in setbacks { passedOver("\(setback.error)") }
                     return value
-                } catch let setback as Setback where setback.isServersFault {
+                } catch let setback as RequestFailure where setback.isServersFault {
                     await ways.doubt(link)
                     throw setback
                 }
-            } catch let setback as Setback where setback.isServersFault {
+            } catch let setback as RequestFailure where setback.isServersFault {
                 access.serverWasAway(at: time.now)
                 setbacks.append(setback)
                 if setback.isUnsent, setbacks.count < ways.count {
                     DebugLog.retry("kubernetes-failover", attempt: setbacks.count, error: setback.error)
                     continue
                 }
-                throw Setback(setbacks)
+                throw RequestFailure(setbacks)
             }
         }
     }

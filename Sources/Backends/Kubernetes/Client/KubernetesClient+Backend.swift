@@ -2,7 +2,7 @@ package import BackendAPI
 import Support
 
 /// Kubernetes has every part of a backend.
-extension KubernetesClient: Backend {
+extension KubernetesClient: ClusterBackend {
     package var system: String { "Kubernetes" }
     package var clusterName: String { context }
 
@@ -12,11 +12,11 @@ extension KubernetesClient: Backend {
     /// reports a dead container runtime sooner.
     package var notReadyDelay: Duration { .seconds(60) }
 
-    package var probePods: (any ProbePodControl)? { self }
-    package var store: (any CampaignStore)? { self }
-    package var register: (any NodeRegister)? { self }
-    package var offNodes: (any OffNodeControl)? { self }
-    package var images: (any ImageSource)? { self }
+    package var probePods: (any ProbePodAPI)? { self }
+    package var store: (any RunStateStore)? { self }
+    package var register: (any NodeReplacementAPI)? { self }
+    package var offNodes: (any PoweredOffNodeAPI)? { self }
+    package var images: (any WorkloadImageSource)? { self }
     package var health: (any HealthSource)? { self }
     package var snapshots: (any SnapshotSource)? { self }
 }

@@ -15,10 +15,10 @@ extension KubernetesClient {
         return (version.emulated ?? version.release).map { $0 >= Self.firstRelease } ?? false
     }
 
-    package func show(_ signs: [NodeSign], on node: String) async throws {
+    package func show(_ signs: [MaintenanceCondition], on node: String) async throws {
         try await persistence.run {
             guard let seen = try await self.conditions(of: node) else { return }
-            let changes = NodeSign.Kind.allCases.compactMap { kind in
+            let changes = MaintenanceCondition.Kind.allCases.compactMap { kind in
                 seen.change(of: kind, to: signs.first { $0.kind == kind }?.text, at: self.time.now)
             }
             if changes.isEmpty { return }
@@ -40,22 +40,22 @@ extension KubernetesClient {
         }
     }
 
-    private func conditions(of node: String) async throws -> LifecycleConditions? {
+    private func conditions(of node: String) async throws -> NodeLifecycleConditions? {
         let request = APITransport.Request(path: "/api/v1/nodes/\(node)", purpose: "get nodes")
-        return try await existing(request) { try LifecycleConditions(json: &$0) }
+        return try await existing(request) { try NodeLifecycleConditions(json: &$0) }
     }
 }
 
 /// A node's conditions, as far as they are about its maintenance.
-struct LifecycleConditions {
-    private struct Entry {
+struct NodeLifecycleConditions {
+    private struct Condition {
         var isTrue: Bool
         var reason: String
         var text: String
     }
 
     private(set) var version = ""
-    private var entries: [String: Entry] = [:]
+    private var entries: [String: Condition] = [:]
 
     /// How the reasons of ours begin.
     static let author = "Evenkeel"
@@ -64,13 +64,13 @@ struct LifecycleConditions {
         try cursor.object { cursor, key in
             switch key {
             case "metadata":
-                var head = ObjectHead()
+                var head = ObjectMetadata()
                 try head.read(&cursor, annotations: .none)
                 version = head.resourceVersion
             case "status":
                 try cursor.object(at: "conditions") { cursor in
                     for fields in try cursor.list({ try $0.map() }) {
-                        entries[fields["type"] ?? ""] = Entry(
+                        entries[fields["type"] ?? ""] = Condition(
                             isTrue: fields["status"] == "True",
                             reason: fields["reason"] ?? "",
                             text: fields["message"] ?? ""
@@ -85,7 +85,7 @@ struct LifecycleConditions {
     /// An element of a strategic merge patch; nil where the node shows this already, or somebody else says so by himself.
     ///
     /// - Parameter text: nil where the condition is to go.
-    func change(of kind: NodeSign.Kind, to text: String?, at now: Instant) -> String? {
+    func change(of kind: MaintenanceCondition.Kind, to text: String?, at now: Instant) -> String? {
         let present = entries[kind.type]
         let isOurs = present?.reason.hasPrefix(Self.author) == true
         guard let text else { return isOurs ? "{\"type\":\"\(kind.type)\",\"$patch\":\"delete\"}" : nil }
@@ -100,7 +100,7 @@ struct LifecycleConditions {
     }
 }
 
-extension NodeSign.Kind {
+extension MaintenanceCondition.Kind {
     fileprivate var type: String {
         switch self {
         case .planned: "MaintenancePlanned"

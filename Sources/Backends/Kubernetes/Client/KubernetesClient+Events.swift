@@ -4,10 +4,10 @@ import HTTP
 import Synchronization
 
 /// Events on nodes and workloads, as `kubectl describe` shows them.
-extension KubernetesClient: NodeAnnouncer {
-    package var announcer: (any NodeAnnouncer)? { self }
+extension KubernetesClient: EventRecorder {
+    package var announcer: (any EventRecorder)? { self }
 
-    package func announce(_ notice: NodeNotice) async throws {
+    package func announce(_ notice: NodeMaintenanceEvent) async throws {
         guard let object = try await subject(of: notice) else { return }
         let (namespace, time) = (quoted(object.namespace), quoted("\(notice.at)"))
         try await write(
@@ -27,11 +27,11 @@ extension KubernetesClient: NodeAnnouncer {
     }
 
     /// Nil for a workload that is gone, or of a kind that no event is written for.
-    private func subject(of notice: NodeNotice) async throws -> EventSubject? {
+    private func subject(of notice: NodeMaintenanceEvent) async throws -> EventInvolvedObject? {
         guard let workload = notice.workload else {
             // Events of what belongs to no namespace lie in this one, and name the node by its name where others have a UID:
             // both as the kubelet has it.
-            return EventSubject(
+            return EventInvolvedObject(
                 apiVersion: "v1",
                 kind: "Node",
                 namespace: "default",
@@ -40,7 +40,7 @@ extension KubernetesClient: NodeAnnouncer {
             )
         }
         guard let group = workload.resource?.group, let uid = try await uid(of: workload) else { return nil }
-        return EventSubject(
+        return EventInvolvedObject(
             apiVersion: group,
             kind: workload.kind,
             namespace: workload.namespace,
@@ -53,7 +53,7 @@ extension KubernetesClient: NodeAnnouncer {
     private func uid(of workload: WorkloadID) async throws -> String? {
         if let known = workloadUIDs.withLock({ $0[workload] }) { return known }
         let uid = try await read(workload) { cursor in
-            var head = ObjectHead()
+            var head = ObjectMetadata()
             try cursor.object(at: "metadata") { try head.read(&$0) }
             return head.uid
         }
@@ -63,7 +63,7 @@ extension KubernetesClient: NodeAnnouncer {
 }
 
 /// What an event is about.
-private struct EventSubject {
+private struct EventInvolvedObject {
     var apiVersion: String
     var kind: String
     var namespace: String

@@ -2,7 +2,7 @@ package import BackendAPI
 package import ClusterModel
 
 /// What a node has to fetch before the next pod of a workload can start there.
-extension KubernetesClient: ImageSource {
+extension KubernetesClient: WorkloadImageSource {
     package func images(of workload: WorkloadID) async throws -> PodImages? {
         try await persistence.run {
             try await self.read(workload) { cursor in

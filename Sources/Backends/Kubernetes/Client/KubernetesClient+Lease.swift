@@ -6,11 +6,11 @@ extension KubernetesClient: LeasingBackend {
     /// How old a proof of the lease may be that a write relies on. With the time limit of a request it stays below a lease's life.
     static let leaseFreshness: Duration = .seconds(5)
 
-    package var leaseStore: any LeaseStore { CoordinationLease(client: self) }
+    package var leaseStore: any LeaseStore { KubernetesLeaseStore(client: self) }
 }
 
 /// The cluster's lease: `kube-system/evenkeel`.
-private struct CoordinationLease: LeaseStore {
+private struct KubernetesLeaseStore: LeaseStore {
     private static let collection = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
     private static let path = collection + "/evenkeel"
 
@@ -18,14 +18,14 @@ private struct CoordinationLease: LeaseStore {
 
     var sharedTime: Instant? { client.transport.serverTime }
 
-    func read() async throws -> (terms: LeaseTerms?, stored: Lease) {
+    func read() async throws -> (terms: LeaseRecord?, stored: Lease) {
         let purpose = "get leases in namespace kube-system"
         let request = APITransport.Request(path: Self.path, purpose: purpose, isUrgent: true)
         let lease = try await client.existing(request) { try Lease(json: &$0) }
         return (lease?.terms, lease ?? Lease())
     }
 
-    func write(_ terms: LeaseTerms, over stored: Lease) async throws {
+    func write(_ terms: LeaseRecord, over stored: Lease) async throws {
         var lease = stored
         lease.terms = terms
         let isNew = stored.resourceVersion.isEmpty
@@ -43,7 +43,12 @@ private struct CoordinationLease: LeaseStore {
 
     func clear(_ stored: Lease) async throws {
         // A duration of nothing is refused.
-        let nobody = LeaseTerms(holder: "", acquired: stored.terms.acquired, renewed: sharedTime, duration: .seconds(1))
+        let nobody = LeaseRecord(
+            holder: "",
+            acquired: stored.terms.acquired,
+            renewed: sharedTime,
+            duration: .seconds(1)
+        )
         try await write(nobody, over: stored)
     }
 

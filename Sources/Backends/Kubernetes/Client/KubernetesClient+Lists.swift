@@ -5,15 +5,15 @@ import Support
 import Synchronization
 
 /// The picture that all lists give, and how each watch goes on from it.
-struct Listing: Sendable {
+struct ClusterListResult: Sendable {
     var cluster: Cluster
-    var tracer: Tracer
+    var tracer: WatchEventMapper
     /// Resource versions of the kinds that can be watched.
     var versions: [WatchedKind: String]
 }
 
 /// One list, read to its end.
-struct ListedKind: Sendable {
+struct KindListResult: Sendable {
     var collector = ObjectCollector()
     /// Nil where the kind cannot be listed.
     var version: String?
@@ -24,12 +24,12 @@ extension KubernetesClient {
         try await listEverything().cluster
     }
 
-    func listEverything() async throws -> Listing {
+    func listEverything() async throws -> ClusterListResult {
         let (all, versions) = try await gatherEverything()
-        let tracer = Tracer(all, fence: lease.fence)
+        let tracer = WatchEventMapper(all, fence: lease.fence)
         let cluster = all.cluster()
         starters.withLock { $0 = Set(cluster.pods.lazy.filter(\.startsFirst).compactMap(\.workload)) }
-        return Listing(cluster: cluster, tracer: tracer, versions: versions)
+        return ClusterListResult(cluster: cluster, tracer: tracer, versions: versions)
     }
 
     /// Lists every kind, all at the same time: one page is read while others travel.
@@ -37,7 +37,7 @@ extension KubernetesClient {
         keepsObjects: Bool = false
     ) async throws -> (ObjectCollector, [WatchedKind: String]) {
         let kinds = WatchedKind.all(policyVersion: policyVersion) + (try await deviceKinds())
-        return try await withThrowingTaskGroup(of: (WatchedKind, ListedKind).self) { group in
+        return try await withThrowingTaskGroup(of: (WatchedKind, KindListResult).self) { group in
             for kind in kinds {
                 group.addTask { (kind, try await self.list(kind, self.persistence, keepsObjects: keepsObjects)) }
             }
@@ -59,15 +59,15 @@ extension KubernetesClient {
     /// A list whose later pages the server has forgotten is begun anew: going on would mix two moments.
     func list(
         _ kind: WatchedKind,
-        _ persistence: Persistence,
+        _ persistence: RetryPolicy,
         keepsObjects: Bool = false
-    ) async throws -> ListedKind {
+    ) async throws -> KindListResult {
         for attempt in 1...3 {
             if let listing = try await listOnce(kind, persistence, keepsObjects) { return listing }
             DebugLog.retry("list", attempt: attempt, reason: "the continue token expired", ["kind": kind.plural])
         }
         let server = transport.server
-        throw ControlError.unreachable(
+        throw ClusterAPIError.unreachable(
             "\(server): its list of \(kind.plural) was out of date before it was read, three times"
         )
     }
@@ -75,16 +75,16 @@ extension KubernetesClient {
     /// Nil where a later page was too old.
     private func listOnce(
         _ kind: WatchedKind,
-        _ persistence: Persistence,
+        _ persistence: RetryPolicy,
         _ keepsObjects: Bool
-    ) async throws -> ListedKind? {
-        var listed = ListedKind(collector: ObjectCollector(keepsObjects: keepsObjects))
+    ) async throws -> KindListResult? {
+        var listed = KindListResult(collector: ObjectCollector(keepsObjects: keepsObjects))
         var token: String? = ""
         while let next = token {
             switch try await page(of: kind, continuing: next, persistence, keepsObjects) {
             case .expired: return nil
             case .leftOut(let note):
-                var nothing = ListedKind()
+                var nothing = KindListResult()
                 if try await matters(note, about: kind) { nothing.collector.notes.insert(note) }
                 return nothing
             case .page(let collector, let version, let next):
@@ -98,23 +98,23 @@ extension KubernetesClient {
     }
 
     /// A server refuses a user without the right before it looks whether it has the API at all.
-    private func matters(_ note: SourceNote, about kind: WatchedKind) async throws -> Bool {
+    private func matters(_ note: SnapshotWarning, about kind: WatchedKind) async throws -> Bool {
         guard case .notPermitted = note else { return !kind.isHint }
         return kind.mayBeAbsent ? try await serves(kind) : true
     }
 
-    private enum Page {
+    private enum PageResult {
         case page(ObjectCollector, version: String, next: String?)
         case expired
-        case leftOut(SourceNote)
+        case leftOut(SnapshotWarning)
     }
 
     private func page(
         of kind: WatchedKind,
         continuing token: String,
-        _ persistence: Persistence,
+        _ persistence: RetryPolicy,
         _ keepsObjects: Bool
-    ) async throws -> Page {
+    ) async throws -> PageResult {
         let escaped = token.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
         let more = token.isEmpty ? "" : "&continue=\(escaped)"
         var request = APITransport.Request(path: "\(kind.path)?limit=500\(more)", purpose: "list \(kind.plural)")
@@ -140,9 +140,9 @@ extension KubernetesClient {
         of type: ObjectType,
         _ cursor: inout JSONCursor,
         _ collector: ObjectCollector
-    ) throws -> Page {
+    ) throws -> PageResult {
         var collector = collector
-        let shared = SharedParts()
+        let shared = ParseCache()
         var metadata: [String: String] = [:]
         try cursor.object { cursor, key in
             switch key {
@@ -158,6 +158,6 @@ extension KubernetesClient {
 
 extension KubernetesClient: SnapshotSource {
     package func portableSnapshot() async throws -> any PortableSnapshot {
-        TakenSnapshot(try await gatherEverything(keepsObjects: true).0)
+        KubernetesSnapshot(try await gatherEverything(keepsObjects: true).0)
     }
 }

@@ -16,7 +16,7 @@ extension KubernetesClient: MaintenanceRecordStore {
     package func storeMaintenanceRecord(_ text: String, named name: String) async throws {
         for attempt in 1...Self.maxConflicts {
             let isStored = try await persistence.run {
-                var map = try await self.storedMap(Self.recordsName) ?? StoredMap(name: Self.recordsName)
+                var map = try await self.storedMap(Self.recordsName) ?? StoredConfigMap(name: Self.recordsName)
                 map.data[name] = text
                 let answer = try await self.transport.exchange(map.request)
                 let status = APIStatus(answer)
@@ -26,6 +26,6 @@ extension KubernetesClient: MaintenanceRecordStore {
             if isStored { return }
             DebugLog.retry("store-maintenance-record", attempt: attempt, reason: "write conflict")
         }
-        throw ControlError.refused("configmap kube-system/\(Self.recordsName) changes faster than it can be written")
+        throw ClusterAPIError.refused("configmap kube-system/\(Self.recordsName) changes faster than it can be written")
     }
 }

@@ -3,7 +3,7 @@ package import ClusterModel
 import HTTP
 
 /// Cordons that know their owner, evictions and deletions.
-extension KubernetesClient: ClusterControl {
+extension KubernetesClient: ClusterMaintenanceAPI {
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
         try await longPersistence.run {
             guard let seen = try await self.node(node) else { return .gone }
@@ -77,7 +77,7 @@ extension KubernetesClient: ClusterControl {
             case .other: throw status.setback(request, at: self.transport.server)
             case .podChanged:
                 if try await self.uid(of: pod) != uid { return .gone }
-                throw Conflict(error: status.setback(request, at: self.transport.server).error)
+                throw WriteConflictError(error: status.setback(request, at: self.transport.server).error)
             }
         }
     }
@@ -92,12 +92,12 @@ extension KubernetesClient: ClusterControl {
             purpose: "list poddisruptionbudgets"
         )
         let isBeta = policyVersion == "policy/v1beta1"
-        guard let seen = try await existing(podRequest, { try Pod(json: &$0, SharedParts()) }) else { return false }
+        guard let seen = try await existing(podRequest, { try Pod(json: &$0, ParseCache()) }) else { return false }
         let count = try await existing(request) { cursor in
             var count = 0
             try cursor.object(at: "items") { cursor in
                 try cursor.array { cursor in
-                    let budget = try DisruptionBudget(json: &cursor, isBeta: isBeta, SharedParts())
+                    let budget = try DisruptionBudget(json: &cursor, isBeta: isBeta, ParseCache())
                     if budget.selects(seen) { count += 1 }
                 }
             }
@@ -110,7 +110,7 @@ extension KubernetesClient: ClusterControl {
         let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
         let purpose = "get pods in namespace \(pod.namespace)"
         return try await existing(APITransport.Request(path: path, purpose: purpose)) { cursor in
-            var head = ObjectHead()
+            var head = ObjectMetadata()
             try cursor.object(at: "metadata") { try head.read(&$0) }
             return head.uid
         }
@@ -120,7 +120,7 @@ extension KubernetesClient: ClusterControl {
     package func identity() async throws -> String? {
         let request = APITransport.Request(path: "/api/v1/namespaces/kube-system", purpose: "get namespaces")
         return try await existing(request) { cursor in
-            var head = ObjectHead()
+            var head = ObjectMetadata()
             try cursor.object(at: "metadata") { try head.read(&$0) }
             return head.uid
         }
@@ -176,7 +176,7 @@ extension KubernetesClient: ClusterControl {
         let status = APIStatus(answer)
         if status.code == 404, absenceIsFine { return }
         let setback = status.setback(request, at: transport.server)
-        if status.code == 409 { throw Conflict(error: setback.error) }
+        if status.code == 409 { throw WriteConflictError(error: setback.error) }
         throw setback
     }
 }

@@ -2,8 +2,8 @@ package import BackendAPI
 package import ClusterModel
 import HTTP
 
-extension KubernetesClient: ProbePodControl {
-    package func createProbePod(on node: String) async throws -> ProbePodCreation {
+extension KubernetesClient: ProbePodAPI {
+    package func createProbePod(on node: String) async throws -> ProbePodCreationResult {
         do {
             return try await persistence.run {
                 let image = ProbePod.image(among: try await self.imageNames(on: node))
@@ -14,7 +14,7 @@ extension KubernetesClient: ProbePodControl {
                 }
                 return .refused(reason: "the namespace \(ProbePod.namespaces.own) is missing: apply docs/rbac.yaml")
             }
-        } catch let error as ControlError {
+        } catch let error as ClusterAPIError {
             if case .unreachable = error { throw error }
             return .refused(reason: "\(error)")
         }
@@ -27,7 +27,7 @@ extension KubernetesClient: ProbePodControl {
         guard explain, case .waiting(let reason) = state.status else { return state.status }
         do {
             return .waiting(reason: try await sandboxError(of: pod, uid: state.uid) ?? reason)
-        } catch let error as ControlError {
+        } catch let error as ClusterAPIError {
             return .waiting(reason: "\(reason) (its events cannot be read: \(error))")
         }
     }
@@ -37,7 +37,7 @@ extension KubernetesClient: ProbePodControl {
     }
 
     /// - Returns: nil if the namespace does not exist.
-    private func create(_ pod: PodID, _ manifest: String) async throws -> ProbePodCreation? {
+    private func create(_ pod: PodID, _ manifest: String) async throws -> ProbePodCreationResult? {
         let request = APITransport.Request(
             method: .POST,
             path: "/api/v1/namespaces/\(pod.namespace)/pods",
@@ -54,7 +54,7 @@ extension KubernetesClient: ProbePodControl {
         case 409:
             // The existing pod may have started before the maintenance ended, so it proves nothing.
             try await deleteOnce(pod)
-            throw Conflict(error: setback.error)
+            throw WriteConflictError(error: setback.error)
         case 403 where status.isForbidden:
             return .refused(reason: "no right to create it: apply the present docs/rbac.yaml")
         default:

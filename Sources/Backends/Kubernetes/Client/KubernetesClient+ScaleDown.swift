@@ -20,7 +20,7 @@ extension KubernetesClient {
         try await longPersistence.run {
             let request = APITransport.Request(path: path, purpose: "get nodes")
             let head = try await self.existing(request) { cursor in
-                var head = ObjectHead()
+                var head = ObjectMetadata()
                 try cursor.object(at: "metadata") { try head.read(&$0, annotations: .those(Self.signs)) }
                 return head
             }

@@ -10,7 +10,7 @@ extension KubernetesClient {
     private static let mark = "evenkeel.io/moved-pod"
 
     /// What matters of a Deployment here.
-    private struct Rollout {
+    private struct DeploymentRolloutState {
         var version = ""
         var replicas = 1
         /// It brings no new pod.
@@ -47,7 +47,7 @@ extension KubernetesClient {
         let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
         let purpose = "get pods in namespace \(pod.namespace)"
         let seen = try await existing(APITransport.Request(path: path, purpose: purpose)) {
-            try Pod(json: &$0, SharedParts())
+            try Pod(json: &$0, ParseCache())
         }
         guard let seen, seen.uid == uid, let owner = seen.owner, owner.kind == "ReplicaSet" else { return nil }
         return seen.labels["pod-template-hash"].map { (owner.name, $0) }
@@ -70,11 +70,11 @@ extension KubernetesClient {
         "/apis/apps/v1/namespaces/\(deployment.namespace)/deployments/\(deployment.name)"
     }
 
-    private func rollout(of deployment: WorkloadID) async throws -> Rollout? {
+    private func rollout(of deployment: WorkloadID) async throws -> DeploymentRolloutState? {
         let purpose = "get deployments in namespace \(deployment.namespace)"
         return try await existing(APITransport.Request(path: Self.path(of: deployment), purpose: purpose)) { cursor in
-            var rollout = Rollout()
-            var head = ObjectHead()
+            var rollout = DeploymentRolloutState()
+            var head = ObjectMetadata()
             var counts: [String: Int] = [:]
             try cursor.object { cursor, key in
                 switch key {
@@ -85,7 +85,7 @@ extension KubernetesClient {
                         case "replicas": rollout.replicas = try cursor.integer() ?? 1
                         case "paused": rollout.isPaused = try cursor.boolean()
                         case "template":
-                            var template = ObjectHead()
+                            var template = ObjectMetadata()
                             try cursor.object(at: "metadata") { try template.read(&$0, annotations: .one(Self.mark)) }
                             rollout.movedPod = template.annotations[Self.mark]
                         default: try cursor.skip()

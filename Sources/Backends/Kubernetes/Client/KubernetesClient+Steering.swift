@@ -3,9 +3,9 @@ import ClusterModel
 /// The taint that steers pods away from nodes still to come.
 extension KubernetesClient {
     private static let steering = OwnedTaint(
-        key: SteeringMark.taint.key,
-        effect: SteeringMark.taint.effect,
-        annotation: SteeringMark.ownerAnnotation
+        key: PendingMaintenanceTaint.taint.key,
+        effect: PendingMaintenanceTaint.taint.effect,
+        annotation: PendingMaintenanceTaint.ownerAnnotation
     )
 
     package func mark(node: String, owner: String) async throws {

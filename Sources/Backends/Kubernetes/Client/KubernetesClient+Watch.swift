@@ -4,11 +4,11 @@ import Support
 
 /// Following the cluster: one list of everything, then a watch for each kind.
 extension KubernetesClient {
-    package func observe() -> AsyncThrowingStream<ClusterObservation, any Error> {
+    package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
         .following { try await self.follow($0) }
     }
 
-    private func follow(_ tell: @escaping @Sendable (ClusterObservation) -> Void) async throws {
+    private func follow(_ tell: @escaping @Sendable (ClusterWatchEvent) -> Void) async throws {
         var listing = try await listEverything()
         transport.serverWait?.end()
         while true {
@@ -21,7 +21,7 @@ extension KubernetesClient {
     /// Lists until the server answers, and tells once if it does not do so at the first try.
     ///
     /// A server that has just been restarted may refuse everybody for some seconds; a refusal that lasts ends it.
-    private func listAgain(after end: WatchEnd, interrupted: (String) -> Void) async throws -> Listing {
+    private func listAgain(after end: WatchEndReason, interrupted: (String) -> Void) async throws -> ClusterListResult {
         var isTold = false
         func tell(_ reason: String) {
             if !isTold { interrupted(reason) }
@@ -32,10 +32,10 @@ extension KubernetesClient {
         while true {
             do {
                 return try await listEverything()
-            } catch ControlError.unreachable(let reason) {
+            } catch ClusterAPIError.unreachable(let reason) {
                 refusals = 0
                 tell(reason)
-            } catch let error as ControlError {
+            } catch let error as ClusterAPIError {
                 refusals += 1
                 if refusals > 5 { throw error }
                 tell("\(error)")
@@ -46,7 +46,7 @@ extension KubernetesClient {
     }
 
     /// Why a watch ended for good.
-    private enum WatchEnd: Sendable {
+    private enum WatchEndReason: Sendable {
         /// The picture is old enough to be listed anew, should a watch have missed something.
         case due
         case lost(reason: String)
@@ -57,12 +57,12 @@ extension KubernetesClient {
 
     /// Watches every kind until one of the watches has ended for good.
     private func watchAll(
-        _ listing: Listing,
-        _ tell: @escaping @Sendable (ClusterObservation) -> Void
-    ) async throws -> WatchEnd {
+        _ listing: ClusterListResult,
+        _ tell: @escaping @Sendable (ClusterWatchEvent) -> Void
+    ) async throws -> WatchEndReason {
         let tracer = listing.tracer
         let due = time.now + Self.refresh * (0.8 + persistence.jitter() / 5)
-        return try await withThrowingTaskGroup(of: WatchEnd.self) { group in
+        return try await withThrowingTaskGroup(of: WatchEndReason.self) { group in
             for (kind, version) in listing.versions {
                 group.addTask { try await self.watch(kind, from: version, until: due, tracer, tell) }
             }
@@ -77,8 +77,8 @@ extension KubernetesClient {
     private func lookAtQuotas(
         since start: [PodQuota],
         until due: Instant,
-        _ tell: @Sendable (ClusterObservation) -> Void
-    ) async throws -> WatchEnd {
+        _ tell: @Sendable (ClusterWatchEvent) -> Void
+    ) async throws -> WatchEndReason {
         var known = start
         while time.now < due {
             try await time.sleep(until: time.now + .seconds(60))
@@ -99,9 +99,9 @@ extension KubernetesClient {
         _ kind: WatchedKind,
         from start: String,
         until due: Instant,
-        _ tracer: Tracer,
-        _ tell: @Sendable (ClusterObservation) -> Void
-    ) async throws -> WatchEnd {
+        _ tracer: WatchEventMapper,
+        _ tell: @Sendable (ClusterWatchEvent) -> Void
+    ) async throws -> WatchEndReason {
         var version = start
         var failures = 0
         while time.now < due {
@@ -113,7 +113,7 @@ extension KubernetesClient {
                     guard let newest = listed.version else { return .lost(reason: gap) }
                     tracer.inTurn { tell(.relisted(tracer.changes(relisting: kind.type, listed.collector))) }
                     version = newest
-                } catch let error as ControlError {
+                } catch let error as ClusterAPIError {
                     return .lost(reason: "\(error)")
                 }
             }
@@ -131,15 +131,15 @@ extension KubernetesClient {
         _ kind: WatchedKind,
         _ version: inout String,
         _ failures: inout Int,
-        _ tracer: Tracer,
-        _ tell: @Sendable (ClusterObservation) -> Void
+        _ tracer: WatchEventMapper,
+        _ tell: @Sendable (ClusterWatchEvent) -> Void
     ) async throws -> String? {
         do {
             let status = try await stream(kind, &version, opened: { failures = 0 }, tracer, tell)
             guard let status else { return nil }
             if status.code == 410 { return "\(transport.server): does not remember all changes of \(kind.plural)" }
             throw status.setback(request(kind, version), at: transport.server)
-        } catch let setback as Setback {
+        } catch let setback as RequestFailure {
             failures += 1
             return setback.mayPass && failures < 2 ? nil : "\(setback.error)"
         } catch let error as JSONError {
@@ -149,7 +149,7 @@ extension KubernetesClient {
     }
 
     /// One try, and no more: whoever looks must know soon that it sees nothing.
-    private var impatience: Persistence {
+    private var impatience: RetryPolicy {
         var persistence = persistence
         persistence.limit = .zero
         return persistence
@@ -160,8 +160,8 @@ extension KubernetesClient {
         _ kind: WatchedKind,
         _ version: inout String,
         opened: () -> Void,
-        _ tracer: Tracer,
-        _ tell: @Sendable (ClusterObservation) -> Void
+        _ tracer: WatchEventMapper,
+        _ tell: @Sendable (ClusterWatchEvent) -> Void
     ) async throws -> APIStatus? {
         var ended: APIStatus?
         var latest = version

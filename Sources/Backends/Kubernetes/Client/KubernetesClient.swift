@@ -6,7 +6,7 @@ import Synchronization
 /// A cluster's API, spoken to over HTTP.
 package final class KubernetesClient: Sendable {
     let transport: APITransport
-    let persistence: Persistence
+    let persistence: RetryPolicy
     /// `policy/v1` or, before Kubernetes 1.21, `policy/v1beta1`.
     let policyVersion: String
     /// The version of an Eviction. Kubernetes 1.21 has budgets in `policy/v1`, and evictions in `policy/v1beta1` only
@@ -16,13 +16,13 @@ package final class KubernetesClient: Sendable {
     package let context: String
     /// Single pods start elsewhere before they end here, where nothing speaks against it.
     let startsFirst: Bool
-    package let lease: LeaseKeeper
+    package let lease: LeaseManager
     /// Deployments whose single pod is to leave only when another one is Ready, as they were listed last.
     let starters = Mutex<Set<WorkloadID>>([])
     /// Of workloads that events were written for.
     let workloadUIDs = Mutex<[WorkloadID: String]>([:])
 
-    var time: any Timepiece { persistence.time }
+    var time: any WallClock { persistence.time }
 
     /// Reaches the server and learns what it serves.
     ///
@@ -31,8 +31,8 @@ package final class KubernetesClient: Sendable {
     package static func connect(
         _ config: Kubeconfig,
         userAgent: String,
-        time: any Timepiece,
-        rate: RequestRate = .standard,
+        time: any WallClock,
+        rate: RequestRateLimit = .standard,
         jitter: @escaping @Sendable () -> Double = { Double.random(in: 0...1) }
     ) async throws -> KubernetesClient {
         try await connect(by: config.routes(), userAgent: userAgent, time: time, rate: rate, jitter: jitter)
@@ -52,10 +52,10 @@ package final class KubernetesClient: Sendable {
     package static func connect(
         by routes: [any APIRoute],
         userAgent: String,
-        time: any Timepiece,
-        rate: RequestRate = .standard,
+        time: any WallClock,
+        rate: RequestRateLimit = .standard,
         startsFirst: Bool = false,
-        serverWait: ServerWait? = nil,
+        serverWait: APIServerWait? = nil,
         jitter: @escaping @Sendable () -> Double = { Double.random(in: 0...1) },
         passedOver: @escaping @Sendable (String) -> Void = { _ in }
     ) async throws -> KubernetesClient {
@@ -69,20 +69,20 @@ package final class KubernetesClient: Sendable {
         )
         do {
             // At the start a wrong address is likelier than a server that restarts, unless a run is to be continued.
-            let brief = Persistence(
+            let brief = RetryPolicy(
                 time: time,
                 jitter: jitter,
                 limit: .seconds(10),
                 waitsForServer: false,
                 transport: transport
             )
-            let requester = Requester(transport: transport, persistence: brief)
+            let requester = RetryingAPIReader(transport: transport, persistence: brief)
             let release = try await serverVersion(requester).release
             let policyVersion = try await policyVersion(requester)
             let takesStableEvictions = release.map { $0 >= Version(major: 1, minor: 22) } ?? true
             return KubernetesClient(
                 transport: transport,
-                persistence: Persistence(time: time, jitter: jitter, transport: transport),
+                persistence: RetryPolicy(time: time, jitter: jitter, transport: transport),
                 policyVersion: policyVersion,
                 evictionVersion: takesStableEvictions ? policyVersion : "policy/v1beta1",
                 context: try await transport.link().config.context,
@@ -96,7 +96,7 @@ package final class KubernetesClient: Sendable {
 
     private init(
         transport: APITransport,
-        persistence: Persistence,
+        persistence: RetryPolicy,
         policyVersion: String,
         evictionVersion: String,
         context: String,
@@ -108,27 +108,27 @@ package final class KubernetesClient: Sendable {
         self.evictionVersion = evictionVersion
         self.context = context
         self.startsFirst = startsFirst
-        lease = LeaseKeeper(time: persistence.time, freshness: Self.leaseFreshness)
+        lease = LeaseManager(time: persistence.time, freshness: Self.leaseFreshness)
     }
 
     /// Closes all connections; the client is of no use afterwards.
     package func shutdown() async throws { await transport.shutdown() }
 
     /// For writes: as long as a control plane of one machine may take to come back.
-    var longPersistence: Persistence {
+    var longPersistence: RetryPolicy {
         var persistence = persistence
         persistence.limit = .seconds(180)
         return persistence
     }
 
-    var requester: Requester { Requester(transport: transport, persistence: persistence) }
+    var requester: RetryingAPIReader { RetryingAPIReader(transport: transport, persistence: persistence) }
 
     /// What answers now: while a control plane is upgraded, it changes.
-    static func serverVersion(_ requester: Requester) async throws -> StatedVersion {
-        try await requester.get("/version", to: "get /version") { try StatedVersion(json: &$0) }
+    static func serverVersion(_ requester: RetryingAPIReader) async throws -> APIServerVersion {
+        try await requester.get("/version", to: "get /version") { try APIServerVersion(json: &$0) }
     }
 
-    private static func policyVersion(_ requester: Requester) async throws -> String {
+    private static func policyVersion(_ requester: RetryingAPIReader) async throws -> String {
         let served = try await requester.get("/apis/policy", to: "get /apis/policy") { cursor in
             var versions: [String] = []
             try cursor.object(at: "versions") { cursor in
@@ -138,7 +138,7 @@ package final class KubernetesClient: Sendable {
         }
         for version in ["policy/v1", "policy/v1beta1"] where served.contains(version) { return version }
         let server = requester.transport.server
-        throw ControlError.unexpected(
+        throw ClusterAPIError.unexpected(
             "\(server): it serves no policy API that knows evictions: is it a Kubernetes API?"
         )
     }

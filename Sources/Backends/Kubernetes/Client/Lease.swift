@@ -3,7 +3,7 @@ import ClusterModel
 
 /// A `coordination.k8s.io/v1` Lease, as far as it matters here.
 struct Lease: Hashable {
-    var terms = LeaseTerms(holder: "", acquired: nil, renewed: nil, duration: .zero)
+    var terms = LeaseRecord(holder: "", acquired: nil, renewed: nil, duration: .zero)
     /// Empty for a lease that is still to be created.
     var resourceVersion = ""
     var transitions = 0
@@ -14,7 +14,7 @@ struct Lease: Hashable {
         try cursor.object { cursor, key in
             switch key {
             case "metadata":
-                var head = ObjectHead()
+                var head = ObjectMetadata()
                 try head.read(&cursor)
                 resourceVersion = head.resourceVersion
             case "spec":

@@ -24,19 +24,19 @@ extension Taint {
 
 extension KubernetesClient {
     /// Nil for a node that is gone.
-    func node(_ name: String, as taint: OwnedTaint) async throws -> TaintedNode? {
+    func node(_ name: String, as taint: OwnedTaint) async throws -> NodeTaintState? {
         try await existing(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
-            try TaintedNode(json: &$0, taint)
+            try NodeTaintState(json: &$0, taint)
         }
     }
 
     /// Writes the owner down, and adds the taint where it is not there yet.
-    func taint(_ node: TaintedNode, owner: String) async throws {
+    func taint(_ node: NodeTaintState, owner: String) async throws {
         let addition = node.place == nil ? [node.addition] : []
         try await change(node.name, at: node.resourceVersion, [node.annotationChange(owner)] + addition)
     }
 
-    func untaint(_ node: TaintedNode) async throws {
+    func untaint(_ node: NodeTaintState) async throws {
         let removal = node.removal.map { [$0] } ?? []
         try await change(node.name, at: node.resourceVersion, [node.annotationRemoval] + removal)
     }
@@ -61,7 +61,7 @@ extension KubernetesClient {
 }
 
 /// A node as far as one taint of ours goes.
-struct TaintedNode {
+struct NodeTaintState {
     private let taint: OwnedTaint
     private(set) var name = ""
     private(set) var resourceVersion = ""

@@ -7,7 +7,7 @@ enum WatchEvent {
     /// The server ends the watch: with code 410 where it has forgotten what came next.
     case ended(APIStatus)
 
-    init(_ line: [UInt8], of kind: WatchedKind, _ tracer: Tracer) throws {
+    init(_ line: [UInt8], of kind: WatchedKind, _ tracer: WatchEventMapper) throws {
         self = try line.withUnsafeBufferPointer { buffer in
             var cursor = JSONCursor(buffer)
             var type = ""
@@ -26,12 +26,12 @@ enum WatchEvent {
         }
     }
 
-    private init(_ type: String, _ object: inout JSONCursor, of kind: WatchedKind, _ tracer: Tracer) throws {
+    private init(_ type: String, _ object: inout JSONCursor, of kind: WatchedKind, _ tracer: WatchEventMapper) throws {
         if type == "ERROR" {
             self = .ended(try APIStatus(json: &object))
             return
         }
-        var head = ObjectHead()
+        var head = ObjectMetadata()
         var ahead = object
         try ahead.object(at: "metadata") { try head.read(&$0, annotations: .none) }
         let changes = type == "BOOKMARK" ? [] : try tracer.changes(of: kind.type, gone: type == "DELETED", &object)

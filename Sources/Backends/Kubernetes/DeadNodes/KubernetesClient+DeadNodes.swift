@@ -3,7 +3,7 @@ package import ClusterModel
 
 /// The taint `node.kubernetes.io/out-of-service` says that a node's machine is off. One that somebody else has put there
 /// is theirs to remove.
-extension KubernetesClient: OffNodeControl {
+extension KubernetesClient: PoweredOffNodeAPI {
     private static let outOfService = OwnedTaint(
         key: Taint.outOfServiceKey,
         value: "nodeshutdown",
@@ -39,7 +39,7 @@ extension KubernetesClient: OffNodeControl {
 
     /// The pods that are bound to a node, those of DaemonSets, mirrors and finished ones apart.
     private func podsLeft(on node: String) async throws -> [Pod] {
-        let shared = SharedParts()
+        let shared = ParseCache()
         return try await requester.get("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)", to: "list pods") {
             cursor in
             var pods: [Pod] = []
@@ -71,7 +71,7 @@ extension KubernetesClient: OffNodeControl {
                     return count
                 }
             }
-        } catch ControlError.refused {
+        } catch ClusterAPIError.refused {
             return nil
         }
     }

@@ -4,7 +4,7 @@ import HTTP
 import Support
 
 /// Handing over what people had given a node, and deleting its object.
-extension KubernetesClient: NodeRegister {
+extension KubernetesClient: NodeReplacementAPI {
     private static let notReadyKey = "node.kubernetes.io/not-ready"
 
     package func inherit(from node: String, by heir: String) async throws -> [String] {
@@ -16,7 +16,7 @@ extension KubernetesClient: NodeRegister {
             // Whoever takes the taint of a new node away writes the whole list as it was before.
             if seen.node.ready, seen.node.taints.contains(where: { $0.key == Self.notReadyKey }) {
                 let line = "\(heir): has just become Ready, and its controller has not taken that in yet"
-                throw Setback(error: .unreachable(line), mayPass: true)
+                throw RequestFailure(error: .unreachable(line), mayPass: true)
             }
             try await self.change(heir, at: seen.node.resourceVersion, seen.changes(adding: missing))
             return missing.lines
@@ -24,7 +24,7 @@ extension KubernetesClient: NodeRegister {
     }
 
     /// What `inherit` would bring, without doing it.
-    package func inheritance(from node: String, for heir: String) async throws -> NodeTraits {
+    package func inheritance(from node: String, for heir: String) async throws -> CustomNodeMetadata {
         let traits = try await traits(of: node, for: heir)
         let seen = try await longPersistence.run { try await self.present(heir) }
         return traits.missing(on: seen.node, annotations: seen.annotations)
@@ -60,9 +60,9 @@ extension KubernetesClient: NodeRegister {
         }
     }
 
-    private func keep(_ seen: AnnotatedNode) async throws {
+    private func keep(_ seen: NodeWithAllAnnotations) async throws {
         try await longPersistence.run {
-            var kept = KeptNodes(try await self.storedMap(KeptNodes.name))
+            var kept = DeletedNodeMetadata(try await self.storedMap(DeletedNodeMetadata.name))
             if kept.traits(of: seen.node.name) == seen.traits { return }
             try kept.keep(seen.traits, of: seen.node.name, at: self.time.now)
             try await self.requireLease()
@@ -71,7 +71,7 @@ extension KubernetesClient: NodeRegister {
     }
 
     /// What `heir` gets from the node, without the labels by which volumes find their node: the data would not follow them.
-    private func traits(of node: String, for heir: String) async throws -> NodeTraits {
+    private func traits(of node: String, for heir: String) async throws -> CustomNodeMetadata {
         var collector = ObjectCollector()
         for kind in WatchedKind.ofStorage {
             collector.merge(try await list(kind, longPersistence).collector)
@@ -80,48 +80,48 @@ extension KubernetesClient: NodeRegister {
     }
 
     /// A node that comes back under its own name has nothing yet; what it had was kept.
-    private func givenTraits(of node: String, for heir: String) async throws -> NodeTraits {
+    private func givenTraits(of node: String, for heir: String) async throws -> CustomNodeMetadata {
         try await longPersistence.run {
             if node != heir, let seen = try await self.annotated(node) { return seen.traits }
-            let kept = KeptNodes(try await self.storedMap(KeptNodes.name))
+            let kept = DeletedNodeMetadata(try await self.storedMap(DeletedNodeMetadata.name))
             if let traits = kept.traits(of: node) { return traits }
-            throw ControlError.unexpected(
+            throw ClusterAPIError.unexpected(
                 "\(node): nothing is kept of it: only nodes that Evenkeel itself has deleted are remembered"
             )
         }
     }
 
-    private func present(_ name: String) async throws -> AnnotatedNode {
+    private func present(_ name: String) async throws -> NodeWithAllAnnotations {
         if let seen = try await annotated(name) { return seen }
-        throw ControlError.unexpected("\(name): is not in the cluster: wait until the machine has joined")
+        throw ClusterAPIError.unexpected("\(name): is not in the cluster: wait until the machine has joined")
     }
 
-    private func annotated(_ name: String) async throws -> AnnotatedNode? {
+    private func annotated(_ name: String) async throws -> NodeWithAllAnnotations? {
         try await existing(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
-            try AnnotatedNode(json: &$0)
+            try NodeWithAllAnnotations(json: &$0)
         }
     }
 }
 
 /// A node with all of its annotations, which the picture of a cluster does without.
-private struct AnnotatedNode {
+private struct NodeWithAllAnnotations {
     var node: Node
     var annotations: Labels
 
     init(json cursor: inout JSONCursor) throws {
         var ahead = cursor
-        var head = ObjectHead()
+        var head = ObjectMetadata()
         try ahead.object(at: "metadata") { try head.read(&$0) }
         annotations = head.annotations
         node = try Node(json: &cursor)
     }
 
-    var traits: NodeTraits {
-        NodeTraits(labels: node.labels, taints: node.taints, annotations: annotations, of: node.names)
+    var traits: CustomNodeMetadata {
+        CustomNodeMetadata(labels: node.labels, taints: node.taints, annotations: annotations, of: node.names)
     }
 
     /// As a JSON Patch: taints are one list for everybody, and those of others carry times of their own.
-    func changes(adding traits: NodeTraits) -> [String] {
+    func changes(adding traits: CustomNodeMetadata) -> [String] {
         Self.additions(of: traits.labels, to: node.labels, at: "/metadata/labels")
             + Self.additions(of: traits.annotations, to: annotations, at: "/metadata/annotations")
             + additions(of: traits.taints)

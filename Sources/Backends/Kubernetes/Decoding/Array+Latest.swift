@@ -24,7 +24,7 @@ extension Array where Element: Equatable {
 extension [Pod] {
     /// What a pod is sorted by, small enough to be moved about: the rank of its namespace, and how its name begins. The pods of
     /// one workload differ from the twentieth byte on.
-    private struct Order {
+    private struct PodSortKey {
         var namespace: UInt32
         var index: UInt32
         var name: (UInt64, UInt64, UInt64, UInt64)
@@ -37,7 +37,7 @@ extension [Pod] {
     mutating func orderByName() -> [PodID] {
         let ranks = ranksOfNamespaces
         var order = indices.map { index in
-            Order(namespace: ranks[index], index: UInt32(index), name: Self.beginning(of: self[index].id.name))
+            PodSortKey(namespace: ranks[index], index: UInt32(index), name: Self.beginning(of: self[index].id.name))
         }
         order.sort { left, right in
             if left.namespace != right.namespace { return left.namespace < right.namespace }

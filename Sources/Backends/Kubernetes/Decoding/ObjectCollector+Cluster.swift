@@ -17,7 +17,7 @@ extension ObjectCollector {
             budgets: all.budgets,
             volumes: all.storage.all,
             volumeLimits: all.volumeLimits.filter { !$0.value.isEmpty },
-            devices: DeviceCount.devices(all.devices, requested: all.requestedResources),
+            devices: DeviceCounter.devices(all.devices, requested: all.requestedResources),
             namespaces: all.namespaces,
             leaders: names.intersection(all.leaders.values),
             missingKinds: all.missingKinds,
@@ -40,8 +40,8 @@ extension ObjectCollector {
         cluster.quotas = all.sortedQuotas
         cluster.autoscalers = all.autoscalers
         cluster.dependents = all.dependents.filter { host, _ in cluster.nodes.contains { $0.names.contains(host) } }
-        cluster.partners = ServicePartners.find(behind: all.services, in: cluster)
-        OwnedPartners.join(in: &cluster)
+        cluster.partners = PeerWorkloadGroupFinder.find(behind: all.services, in: cluster)
+        OperatorPeerWorkloadGroups.join(in: &cluster)
         cluster.servedDaemonSets = ServiceIndex(all.services).daemonSets(in: cluster)
         let open = all.openServices
         cluster.entrances = ServiceIndex(all.services.filter { open.contains($0.key) }).daemonSets(in: cluster)
@@ -51,7 +51,7 @@ extension ObjectCollector {
 
     var sortedQuotas: [PodQuota] { quotas.sorted { ($0.namespace, $0.name) < ($1.namespace, $1.name) } }
 
-    var unpulledImages: UnpulledImages { UnpulledImages(of: pods, listed: images) }
+    var unpulledImages: PullPolicyNeverImages { PullPolicyNeverImages(of: pods, listed: images) }
 
     private mutating func findMissingImages() {
         let unpulled = unpulledImages
@@ -73,14 +73,14 @@ extension ObjectCollector {
     }
 
     /// The owners, told what the nodes can do.
-    var informedOwners: Owners {
+    var informedOwners: ControllerIndex {
         var owners = owners
         let versions = nodes.compactMap(\.kubeletVersion)
         owners.resizesPods = versions.isEmpty || versions.contains { $0 >= Version(major: 1, minor: 33) }
         return owners
     }
 
-    private mutating func tracePods(_ owners: Owners) {
+    private mutating func tracePods(_ owners: ControllerIndex) {
         let changesNextPods = owners.changesNextPods
         // The first of a row of twins, as it was read.
         var first: Pod?

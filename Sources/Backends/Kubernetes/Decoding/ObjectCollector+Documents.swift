@@ -1,7 +1,7 @@
 import ClusterModel
 
 /// The document is JSON, but holds no Kubernetes object.
-enum NoObject: Error {
+enum NotKubernetesObjectError: Error {
     case foreign
     /// What the API makes for people.
     case table
@@ -11,7 +11,7 @@ enum NoObject: Error {
 
 extension ObjectCollector {
     /// What a document says of itself besides its objects.
-    private struct Heading {
+    private struct DocumentHeader {
         var type = ObjectType()
         var hasItems = false
         /// Items whose kind was not known yet.
@@ -29,23 +29,23 @@ extension ObjectCollector {
     ///
     /// kubectl writes a list's items before its kind, the API after it; items are read in the first pass wherever the
     /// kind is known by then, or the items say their own.
-    mutating func readDocument(_ cursor: inout JSONCursor, _ shared: SharedParts, depth: Int = 0) throws {
+    mutating func readDocument(_ cursor: inout JSONCursor, _ shared: ParseCache, depth: Int = 0) throws {
         if depth > Self.deepest { throw cursor.error("lists within lists, deeper than \(Self.deepest)") }
         guard try cursor.peek() == .object else { return try readArray(&cursor, shared, depth) }
         let start = cursor
-        var heading = Heading()
+        var heading = DocumentHeader()
         try cursor.object { try readMember($1, &$0, of: &heading, from: start, shared, depth) }
         let type = heading.type
         if type.kind.isEmpty { return try readUnnamed(heading, from: start, shared, depth) }
-        if type.kind == "Table" { throw NoObject.table }
-        if type.kind == "Status" { throw NoObject.refusal(heading.message) }
+        if type.kind == "Table" { throw NotKubernetesObjectError.table }
+        if type.kind == "Status" { throw NotKubernetesObjectError.refusal(heading.message) }
         if let item = type.item, item.isKnown { kinds.insert(item.kind) }
         if type.item?.kind == "Pod" {
             gaps.podLists += 1
             if heading.hasMore { gaps.hasMorePods = true }
         }
         // A taken snapshot says it beside its items.
-        if type.kind == "List", var server = heading.server { self.server = try StatedVersion(json: &server) }
+        if type.kind == "List", var server = heading.server { self.server = try APIServerVersion(json: &server) }
         if var items = heading.items { return try readItems(&items, of: type.item, shared, depth) }
         if heading.hasItems || type.isList { return }
         var again = start
@@ -53,11 +53,11 @@ extension ObjectCollector {
     }
 
     private mutating func readMember(
-        _ key: JSONSpan,
+        _ key: JSONStringSlice,
         _ cursor: inout JSONCursor,
-        of heading: inout Heading,
+        of heading: inout DocumentHeader,
         from start: JSONCursor,
-        _ shared: SharedParts,
+        _ shared: ParseCache,
         _ depth: Int
     ) throws {
         switch key {
@@ -87,7 +87,7 @@ extension ObjectCollector {
         case "missingImages": try readMissingImages(&cursor)
         case "apiServers": statedServers = try readVersions(&cursor)
         case "etcdMembers": memberVersions = try readVersions(&cursor)
-        case "upgradeEvidence": evidence.merge(try UpgradeEvidence(json: &cursor))
+        case "upgradeEvidence": evidence.merge(try PreUpgradeClusterFacts(json: &cursor))
         default: try cursor.skip()
         }
     }
@@ -113,7 +113,7 @@ extension ObjectCollector {
         for fields in try cursor.list({ try $0.map() }) {
             if areAPIs, let name = fields["name"] {
                 evidence.deprecatedAPIs.append(DeprecatedAPI(name: name, removedIn: fields["removedIn"] ?? ""))
-            } else if let note = SourceNote(notListed: fields) {
+            } else if let note = SnapshotWarning(notListed: fields) {
                 notes.insert(note)
             }
         }
@@ -121,29 +121,29 @@ extension ObjectCollector {
 
     /// What does not say its kind: a version, the news of a watch, and objects as client libraries write them.
     private mutating func readUnnamed(
-        _ heading: Heading,
+        _ heading: DocumentHeader,
         from start: JSONCursor,
-        _ shared: SharedParts,
+        _ shared: ParseCache,
         _ depth: Int
     ) throws {
         if var server = heading.server {
-            self.server = try StatedVersion(json: &server)
+            self.server = try APIServerVersion(json: &server)
         } else if var changed = heading.changed {
             if heading.change == "DELETED" { throw start.error("a watch that saw objects go: take a list instead") }
             try readDocument(&changed, shared, depth: depth + 1)
         } else if var items = heading.items {
-            guard try Self.holdsObjects(items) else { throw NoObject.foreign }
+            guard try Self.holdsObjects(items) else { throw NotKubernetesObjectError.foreign }
             try readItems(&items, of: nil, shared, depth)
         } else if !heading.hasItems {
-            guard let type = try ObjectType(byFieldsOfObjectAt: start) else { throw NoObject.foreign }
+            guard let type = try ObjectType(byFieldsOfObjectAt: start) else { throw NotKubernetesObjectError.foreign }
             var again = start
             try read(type, &again, shared)
         }
     }
 
     /// A bare array, as `jq .items` prints it.
-    private mutating func readArray(_ cursor: inout JSONCursor, _ shared: SharedParts, _ depth: Int) throws {
-        guard try cursor.peek() == .array, try Self.holdsObjects(cursor) else { throw NoObject.foreign }
+    private mutating func readArray(_ cursor: inout JSONCursor, _ shared: ParseCache, _ depth: Int) throws {
+        guard try cursor.peek() == .array, try Self.holdsObjects(cursor) else { throw NotKubernetesObjectError.foreign }
         try readItems(&cursor, of: nil, shared, depth)
     }
 
@@ -169,7 +169,7 @@ extension ObjectCollector {
     private mutating func readItems(
         _ cursor: inout JSONCursor,
         of type: ObjectType?,
-        _ shared: SharedParts,
+        _ shared: ParseCache,
         _ depth: Int
     ) throws {
         try cursor.array { cursor in

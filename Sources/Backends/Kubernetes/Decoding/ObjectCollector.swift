@@ -13,13 +13,13 @@ struct ObjectCollector: Sendable {
     var missingImages: [String: Set<String>] = [:]
     var pods: [Pod] = []
     /// By pod, until they are put in order.
-    var makes: [PodMake] = []
-    var owners = Owners()
+    var makes: [PodSpecAtCreation] = []
+    var owners = ControllerIndex()
     var budgets: [DisruptionBudget] = []
     var storage = StorageObjects()
     /// By node and driver.
     var volumeLimits: [String: [String: Int]] = [:]
-    var devices = DeviceObjects()
+    var devices = DRAObjectIndex()
     var namespaces: [String: Labels] = [:]
     /// UIDs of the namespace kube-system, which every cluster has once.
     var clusterIDs: Set<String> = []
@@ -28,14 +28,14 @@ struct ObjectCollector: Sendable {
     /// Addresses and names of machines that serve the API.
     var apiHosts: Set<String> = []
     /// What the API server said of itself.
-    var server: StatedVersion?
+    var server: APIServerVersion?
     /// By node.
     var serverPods: [String: APIServerPod] = [:]
     /// What a taken snapshot says in place of their images.
     var statedServers: [String: Version] = [:]
     /// By node; see ``Cluster/memberVersions``.
     var memberVersions: [String: Version] = [:]
-    var webhooks: [WebhookReference] = []
+    var webhooks: [FailClosedWebhook] = []
     /// What services select.
     var services: [PodID: Labels] = [:]
     /// Those that can be reached from outside of the cluster.
@@ -48,33 +48,33 @@ struct ObjectCollector: Sendable {
     var quotas: [PodQuota] = []
     /// Known kinds that were seen, even if their list was empty.
     var kinds: Set<String> = []
-    var notes: Set<SourceNote> = []
+    var notes: Set<SnapshotWarning> = []
     /// Of a snapshot.
-    var gaps = SnapshotGaps()
+    var gaps = SnapshotCompleteness()
     /// Only a part of the cluster's pods is there.
     var hidesPods = false
-    var evidence = UpgradeEvidence()
+    var evidence = PreUpgradeClusterFacts()
     /// When a taken snapshot's names were replaced.
     var namesReplacedAt: Instant?
     /// What a snapshot is made of; nil where none is being taken.
-    var keptObjects: KeptObjects?
+    var keptObjects: SnapshotObjects?
     private var recent: (type: ObjectType, isKnown: Bool, hasAuthor: Bool, hasAddresses: Bool) =
         (ObjectType(), false, false, false)
 
     /// - Parameter keepsObjects: whether a snapshot is made of what is read.
-    init(keepsObjects: Bool = false) { keptObjects = keepsObjects ? KeptObjects() : nil }
+    init(keepsObjects: Bool = false) { keptObjects = keepsObjects ? SnapshotObjects() : nil }
 
     /// Reads one object; what is of no use here is passed over.
-    mutating func read(_ type: ObjectType, _ cursor: inout JSONCursor, _ shared: SharedParts) throws {
+    mutating func read(_ type: ObjectType, _ cursor: inout JSONCursor, _ shared: ParseCache) throws {
         if type != recent.type {
-            let hasAddresses = UpgradeEvidence.kindsWithAddresses.contains(type.kind)
+            let hasAddresses = PreUpgradeClusterFacts.kindsWithAddresses.contains(type.kind)
             recent = (type, type.isKnown, !Self.kindsWithoutAuthors.contains(type.kind), hasAddresses)
             if recent.isKnown { kinds.insert(type.kind) }
         }
         let version = recent.hasAuthor ? noteVersion(type, cursor) : nil
         let start = cursor
         if recent.isKnown {
-            let object = try ClusterObject(type, &cursor, shared)
+            let object = try ParsedKubernetesObject(type, &cursor, shared)
             if case .pod(let pod, _) = object, pod.isProbePod { return }
             add(object, from: start, shared)
         } else {
@@ -97,7 +97,7 @@ struct ObjectCollector: Sendable {
     private mutating func noteVersion(_ type: ObjectType, _ cursor: JSONCursor) -> String? {
         let manifest = "kubectl.kubernetes.io/last-applied-configuration"
         var ahead = cursor
-        var head = ObjectHead()
+        var head = ObjectMetadata()
         var written = type
         tryOrLog {
             try ahead.members { cursor, key in
@@ -126,7 +126,7 @@ struct ObjectCollector: Sendable {
         return written.apiVersion
     }
 
-    private mutating func add(_ object: ClusterObject, from start: JSONCursor, _ shared: SharedParts) {
+    private mutating func add(_ object: ParsedKubernetesObject, from start: JSONCursor, _ shared: ParseCache) {
         switch object {
         case .node(let node, let listed):
             nodes.append(node)

@@ -1,7 +1,7 @@
 import ClusterModel
 
 /// A webhook of a ValidatingWebhookConfiguration or MutatingWebhookConfiguration that must answer.
-struct WebhookReference: Hashable, Sendable {
+struct FailClosedWebhook: Hashable, Sendable {
     var name = ""
     /// See ``AdmissionWebhook/configuration``.
     var configuration = ""
@@ -13,10 +13,10 @@ struct WebhookReference: Hashable, Sendable {
     var objectSelector = LabelSelector()
 
     /// The webhooks of a configuration that must answer; `Fail` is the default of `admissionregistration.k8s.io/v1`.
-    static func required(by cursor: inout JSONCursor) throws -> [WebhookReference] {
-        var found: [WebhookReference] = []
+    static func required(by cursor: inout JSONCursor) throws -> [FailClosedWebhook] {
+        var found: [FailClosedWebhook] = []
         try cursor.array { cursor in
-            var webhook = WebhookReference()
+            var webhook = FailClosedWebhook()
             var mayFail = false
             try cursor.object { cursor, key in
                 switch key {
@@ -44,7 +44,7 @@ struct WebhookReference: Hashable, Sendable {
     }
 
     private static func service(_ cursor: inout JSONCursor) throws -> PodID? {
-        var head = ObjectHead()
+        var head = ObjectMetadata()
         try head.read(&cursor, annotations: .none)
         return head.name.isEmpty ? nil : head.id
     }
@@ -90,8 +90,8 @@ struct ServiceSelector {
     /// Addresses of machines at which people reach it (`externalIPs`).
     var hosts: [String] = []
 
-    init(json cursor: inout JSONCursor, _ shared: SharedParts) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var head = ObjectMetadata()
         var labels: Labels = [:]
         var (type, hosts) = ("", [String]())
         try cursor.object { cursor, key in

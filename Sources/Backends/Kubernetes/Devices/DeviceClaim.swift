@@ -8,8 +8,8 @@ struct DeviceClaim: Hashable, Sendable {
     private(set) var hasConstraints = false
     private(set) var allocation: [AllocatedDevice] = []
 
-    init(json cursor: inout JSONCursor, _ shared: SharedParts, isTemplate: Bool) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, _ shared: ParseCache, isTemplate: Bool) throws {
+        var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {
             case "metadata": try head.read(&cursor, shared, annotations: .none)
@@ -85,7 +85,7 @@ struct DeviceRequest: Hashable, Sendable {
         }
     }
 
-    private mutating func read(_ key: JSONSpan, _ cursor: inout JSONCursor) throws {
+    private mutating func read(_ key: JSONStringSlice, _ cursor: inout JSONCursor) throws {
         switch key {
         case "exactly": try cursor.object { try read($1, &$0) }
         case "deviceClassName": deviceClass = try cursor.text()

@@ -9,8 +9,8 @@ struct DeviceClass: Hashable, Sendable {
     /// Before the name of a class, this is the extended resource that each class has.
     static let resourcePrefix = "deviceclass.resource.kubernetes.io/"
 
-    init(json cursor: inout JSONCursor, _ shared: SharedParts) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {
             case "metadata": try head.read(&cursor, shared, annotations: .none)
@@ -44,7 +44,7 @@ struct DeviceClass: Hashable, Sendable {
 struct DeviceFilter: Hashable, Sendable {
     /// Nil accepts every driver.
     private var driver: String?
-    private var amounts: [DeviceAmount] = []
+    private var amounts: [DeviceCapacitySelector] = []
     private var expressions: [String] = []
     /// Nil where every device of the driver will do.
     private var traits: [String: String]?
@@ -55,7 +55,7 @@ struct DeviceFilter: Hashable, Sendable {
         for part in (selectors ?? []).flatMap(Self.parts) {
             if let driver = Self.driver(in: part) {
                 self.driver = driver
-            } else if let amount = DeviceAmount(part) {
+            } else if let amount = DeviceCapacitySelector(part) {
                 amounts.append(amount)
             } else {
                 expressions.append(String(part))

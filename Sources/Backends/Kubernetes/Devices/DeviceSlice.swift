@@ -30,8 +30,8 @@ struct DeviceSlice: Hashable, Sendable {
         var isTainted = false
     }
 
-    init(json cursor: inout JSONCursor, _ shared: SharedParts) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var head = ObjectMetadata()
         var node: String?
         try cursor.object { cursor, key in
             switch key {
@@ -65,7 +65,7 @@ extension DeviceSlice.Device {
         }
     }
 
-    private mutating func read(_ key: JSONSpan, _ cursor: inout JSONCursor) throws {
+    private mutating func read(_ key: JSONStringSlice, _ cursor: inout JSONCursor) throws {
         switch key {
         // `v1beta1` has the details one level deeper.
         case "basic": try cursor.object { try read($1, &$0) }
@@ -75,7 +75,7 @@ extension DeviceSlice.Device {
             try cursor.object { cursor, key in
                 var ahead = cursor
                 if try ahead.peek() == .object {
-                    try ahead.object(at: "value") { amounts[key.text] = Quantity.milli(try $0.text()) }
+                    try ahead.object(at: "value") { amounts[key.text] = QuantityParser.milli(try $0.text()) }
                 }
                 traits[key.text] = try cursor.json()
             }

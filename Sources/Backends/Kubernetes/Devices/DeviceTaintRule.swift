@@ -5,8 +5,8 @@ struct DeviceTaintRule: Hashable, Sendable {
     private var selector: [String: String]?
     private var effect = ""
 
-    init(json cursor: inout JSONCursor, _ shared: SharedParts) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {
             case "metadata": try head.read(&cursor, shared, annotations: .none)
@@ -17,7 +17,7 @@ struct DeviceTaintRule: Hashable, Sendable {
         name = head.name
     }
 
-    private mutating func read(_ key: JSONSpan, _ cursor: inout JSONCursor) throws {
+    private mutating func read(_ key: JSONStringSlice, _ cursor: inout JSONCursor) throws {
         guard try cursor.peek() == .object else { return try cursor.skip() }
         switch key {
         case "deviceSelector": selector = try cursor.map()

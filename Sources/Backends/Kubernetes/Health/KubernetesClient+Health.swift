@@ -21,7 +21,7 @@ extension KubernetesClient: HealthSource {
 
     /// Nil where this client has no certificate of its own.
     package func clientCertificateEnd() async throws -> Instant? {
-        try await transport.link().config.certificate.flatMap { try TLSMaterial.end(of: $0) }
+        try await transport.link().config.certificate.flatMap { try KubeconfigTLS.end(of: $0) }
     }
 
     /// The deprecated APIs that somebody has used since the server started.
@@ -33,21 +33,21 @@ extension KubernetesClient: HealthSource {
     /// none of them.
     ///
     /// If one of them cannot be read, the evidence says so, and has what the others show.
-    package func configuration() async throws -> UpgradeEvidence {
+    package func configuration() async throws -> PreUpgradeClusterFacts {
         let names = ["kubeadm-config", "kubelet-config", "kube-proxy"]
-        return try await withThrowingTaskGroup(of: (String, UpgradeEvidence).self) { group in
+        return try await withThrowingTaskGroup(of: (String, PreUpgradeClusterFacts).self) { group in
             for name in names {
                 group.addTask { (name, try await self.configuration(in: name)) }
             }
             let parts = try await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
-            return names.compactMap { parts[$0] }.reduce(into: UpgradeEvidence()) { $0.merge($1) }
+            return names.compactMap { parts[$0] }.reduce(into: PreUpgradeClusterFacts()) { $0.merge($1) }
         }
     }
 
-    private func configuration(in name: String) async throws -> UpgradeEvidence {
+    private func configuration(in name: String) async throws -> PreUpgradeClusterFacts {
         let path = "/api/v1/namespaces/kube-system/configmaps/\(name)"
         let request = APITransport.Request(path: path, purpose: "get configmaps")
-        var evidence = UpgradeEvidence()
+        var evidence = PreUpgradeClusterFacts()
         do {
             _ = try await persistence.run {
                 try await self.existing(request) { cursor in
@@ -55,7 +55,7 @@ extension KubernetesClient: HealthSource {
                     try cursor.skip()
                 }
             }
-        } catch let error as ControlError {
+        } catch let error as ClusterAPIError {
             evidence.unreadParts[.configuration] = "\(error)"
         }
         return evidence
@@ -68,7 +68,7 @@ extension KubernetesClient: HealthSource {
         let request = APITransport.Request(path: "/readyz", purpose: "get /readyz", isUrgent: true)
         do {
             return try await transport.exchange(request).status < 500
-        } catch let setback as Setback {
+        } catch let setback as RequestFailure {
             throw setback.error
         }
     }
@@ -87,7 +87,7 @@ extension KubernetesClient: HealthSource {
             if try await transport.exchange(readiness).isSuccess { return }
             let answer = try await transport.exchange(read)
             if answer.status >= 500 { throw APIStatus(answer).setback(read, at: transport.server) }
-        } catch let setback as Setback {
+        } catch let setback as RequestFailure {
             throw setback.error
         }
     }
@@ -99,10 +99,10 @@ extension KubernetesClient: HealthSource {
     ) async throws {
         do {
             try await body(&report)
-        } catch ControlError.unreachable(let text) where report.checks.isEmpty {
+        } catch ClusterAPIError.unreachable(let text) where report.checks.isEmpty {
             // A server that has not even told its health is not worth further requests.
-            throw ControlError.unreachable(text)
-        } catch let error as ControlError {
+            throw ClusterAPIError.unreachable(text)
+        } catch let error as ClusterAPIError {
             report.unseen.append("\(what): \(error)")
         }
     }
@@ -149,7 +149,7 @@ extension KubernetesClient: HealthSource {
                 let text = String(decoding: line, as: UTF8.self)
                 if let api = DeprecatedAPI(metric: text) { found.insert(api) }
                 // One for each of etcd's endpoints.
-                if let size = DatabaseSize.bytes(metric: text) { bytes = max(bytes ?? 0, size) }
+                if let size = EtcdSizeMetric.bytes(metric: text) { bytes = max(bytes ?? 0, size) }
                 return true
             }
             // A server that has no metrics at all is not reported, like any other API that it does not have.
@@ -162,7 +162,7 @@ extension KubernetesClient: HealthSource {
 
     private func nodeConditions() async throws -> [NodeCondition] {
         try await pages(of: "/api/v1/nodes", "list nodes") { cursor in
-            let object = try HealthObject(json: &cursor)
+            let object = try ObjectHealthStatus(json: &cursor)
             return object.conditions.filter { condition in
                 condition.type == "Ready" ? condition.status != "True" : condition.status == "True"
             }
@@ -170,8 +170,10 @@ extension KubernetesClient: HealthSource {
         }
     }
 
-    private func podTroubles() async throws -> [PodTrouble] {
-        try await pages(of: "/api/v1/pods", "list pods") { try HealthObject(json: &$0).trouble.map { [$0] } ?? [] }
+    private func podTroubles() async throws -> [PodProblem] {
+        try await pages(of: "/api/v1/pods", "list pods") {
+            try ObjectHealthStatus(json: &$0).trouble.map { [$0] } ?? []
+        }
     }
 
     /// What `read` finds in each object of a list, which may change between its pages.

@@ -10,8 +10,8 @@ extension KubernetesClient {
         ("Deployment", "deployments"), ("StatefulSet", "statefulsets"), ("DaemonSet", "daemonsets"),
     ]
 
-    package func tryTemplates() async throws -> TemplateTrial {
-        var trial = TemplateTrial()
+    package func tryTemplates() async throws -> PodDryRunResult {
+        var trial = PodDryRunResult()
         for (kind, plural) in Self.makers {
             for (workload, pod) in try await pods(of: kind, plural) {
                 trial.tried += 1

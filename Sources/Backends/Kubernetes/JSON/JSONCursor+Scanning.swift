@@ -88,7 +88,7 @@ extension JSONCursor {
 extension JSONCursor {
     /// What stands between the quotation marks of a string.
     @inline(__always)
-    mutating func span() throws(JSONError) -> JSONSpan {
+    mutating func span() throws(JSONError) -> JSONStringSlice {
         try take("\"")
         let start = offset
         let (end, hasEscapes) = bytes.endOfString(from: start)
@@ -97,7 +97,7 @@ extension JSONCursor {
             throw error(.truncated)
         }
         offset = end + 1
-        let span = JSONSpan(raw: UnsafeBufferPointer(rebasing: bytes[start..<end]), hasEscapes: hasEscapes)
+        let span = JSONStringSlice(raw: UnsafeBufferPointer(rebasing: bytes[start..<end]), hasEscapes: hasEscapes)
         if hasEscapes { _ = try unescape(span.raw) }
         return span
     }

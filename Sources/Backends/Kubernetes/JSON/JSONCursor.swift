@@ -36,7 +36,7 @@ struct JSONCursor {
 
     func error(_ what: String) -> JSONError { error(.unexpected(what)) }
 
-    func error(_ fault: JSONError.Fault) -> JSONError {
+    func error(_ fault: JSONError.Kind) -> JSONError {
         let read = bytes[..<min(offset, bytes.count)]
         let line = read.reduce(1) { $1 == UInt8(ascii: "\n") ? $0 + 1 : $0 }
         let column = read.count - (read.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0) + 1
@@ -48,7 +48,7 @@ struct JSONCursor {
 
 extension JSONCursor {
     /// Reads an object; `body` is called with each key and must take or skip the value. A null counts as empty.
-    mutating func object(_ body: (inout JSONCursor, JSONSpan) throws -> Void) throws {
+    mutating func object(_ body: (inout JSONCursor, JSONStringSlice) throws -> Void) throws {
         try members { cursor, key in
             try body(&cursor, key)
             return true
@@ -56,7 +56,7 @@ extension JSONCursor {
     }
 
     /// Reads an object's members until `body` answers false; the cursor then stands inside the object.
-    mutating func members(_ body: (inout JSONCursor, JSONSpan) throws -> Bool) throws {
+    mutating func members(_ body: (inout JSONCursor, JSONStringSlice) throws -> Bool) throws {
         if try takeNull() { return }
         try take("{")
         if takeIf("}") { return }
@@ -124,7 +124,7 @@ extension JSONCursor {
     }
 
     /// A text where it stands; nil for anything else, which is skipped.
-    mutating func spanIfText() throws -> JSONSpan? {
+    mutating func spanIfText() throws -> JSONStringSlice? {
         if try peek() == .string { return try span() }
         try skip()
         return nil

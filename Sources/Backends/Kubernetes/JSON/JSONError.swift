@@ -1,6 +1,6 @@
 /// Where JSON text is broken, and how.
 struct JSONError: Error, Hashable, CustomStringConvertible {
-    enum Fault: Hashable {
+    enum Kind: Hashable {
         /// The bytes end before the value does.
         case truncated
         case unexpected(String)
@@ -8,7 +8,7 @@ struct JSONError: Error, Hashable, CustomStringConvertible {
         case unknownOperator(String)
     }
 
-    var fault: Fault
+    var fault: Kind
     /// In bytes, from 0.
     var offset: Int
     /// From 1; the column counts bytes.

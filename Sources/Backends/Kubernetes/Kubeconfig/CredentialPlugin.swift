@@ -25,7 +25,7 @@ package struct CredentialPlugin: Sendable, Hashable {
     /// - Throws: `Setback`, its error one line.
     func run() async throws -> PluginCredential {
         let path = try executable()
-        let answer = try await withThrowingTaskGroup(of: Answer?.self) { group in
+        let answer = try await withThrowingTaskGroup(of: ProcessResult?.self) { group in
             group.addTask { try await self.answer(of: path) }
             group.addTask {
                 try await ContinuousClock().sleep(for: limit)
@@ -45,7 +45,7 @@ package struct CredentialPlugin: Sendable, Hashable {
 
     private static let login = "log in first, for example with `kubectl get nodes`, then try again"
 
-    private struct Answer {
+    private struct ProcessResult {
         var status: TerminationStatus
         var output: String
         var lastWords: String
@@ -62,7 +62,7 @@ package struct CredentialPlugin: Sendable, Hashable {
         }
     }
 
-    private func answer(of path: String) async throws -> Answer {
+    private func answer(of path: String) async throws -> ProcessResult {
         var options = PlatformOptions()
         // Without a terminal, and with all that it starts.
         options.createSession = true
@@ -90,7 +90,7 @@ package struct CredentialPlugin: Sendable, Hashable {
                 return (lastWords, false)
             }
             let (lastWords, asksForLogin) = result.closureResult
-            return Answer(
+            return ProcessResult(
                 status: result.terminationStatus,
                 output: result.standardOutput,
                 lastWords: lastWords,
@@ -121,7 +121,7 @@ extension CredentialPlugin {
         let advice = hint.map(Self.oneLine).flatMap { $0.isEmpty ? nil : $0 }
         let isFile = command.contains("/")
         let fix = isFile ? "install it there, or correct the path" : "install it, or add its folder to PATH"
-        throw Setback(error: .refused("\(source): \(command) is not installed: \(advice ?? fix)"))
+        throw RequestFailure(error: .refused("\(source): \(command) is not installed: \(advice ?? fix)"))
     }
 }
 
@@ -158,7 +158,7 @@ extension CredentialPlugin {
         return credential
     }
 
-    func refusal(_ what: String, _ fix: String) -> Setback {
-        Setback(error: .refused("\(source): the credential plugin \(command) \(what): \(fix)"))
+    func refusal(_ what: String, _ fix: String) -> RequestFailure {
+        RequestFailure(error: .refused("\(source): the credential plugin \(command) \(what): \(fix)"))
     }
 }

@@ -7,12 +7,12 @@ package struct Kubeconfig: Sendable, Hashable {
     package var context: String
     /// An http or https URL.
     package var server: String
-    package var authority: Material?
+    package var authority: PEMData?
     package var skipsVerification: Bool
     /// The name that the server's certificate is made out to, where it is not the URL's.
     package var serverName: String?
-    package var certificate: Material?
-    package var key: Material?
+    package var certificate: PEMData?
+    package var key: PEMData?
     package var token: String?
     /// A file whose token is read anew for each request: whoever writes it may replace it.
     package var tokenFile: String?
@@ -26,7 +26,7 @@ package struct Kubeconfig: Sendable, Hashable {
     package var proxy: String?
 
     /// PEM, and where it came from.
-    package struct Material: Sendable, Hashable {
+    package struct PEMData: Sendable, Hashable {
         package var pem: String
         package var source: String
     }
@@ -45,7 +45,7 @@ package struct Kubeconfig: Sendable, Hashable {
             files.append((path, try read(path)))
         }
         if files.isEmpty { throw KubeconfigError.missing(path) }
-        return try KubeconfigResolution(files: files).resolve(context: context)
+        return try KubeconfigResolver(files: files).resolve(context: context)
     }
 
     /// Reads a kubeconfig that lies on another machine: nothing that it names besides its own text is followed.
@@ -59,7 +59,7 @@ package struct Kubeconfig: Sendable, Hashable {
         context: String? = nil
     ) throws(KubeconfigError) -> Kubeconfig {
         let file = try parse(text, place)
-        return try KubeconfigResolution(files: [(place, file)], isRemote: true).resolve(context: context)
+        return try KubeconfigResolver(files: [(place, file)], isRemote: true).resolve(context: context)
     }
 
     /// The service account of the pod that this program runs in; nil outside of a cluster.
@@ -79,17 +79,17 @@ package struct Kubeconfig: Sendable, Hashable {
         return Kubeconfig(
             context: "in-cluster",
             server: "https://\(host.contains(":") ? "[\(host)]" : host):\(port)",
-            authority: Material(pem: String(decoding: data, as: UTF8.self), source: authority),
+            authority: PEMData(pem: String(decoding: data, as: UTF8.self), source: authority),
             skipsVerification: false,
             tokenFile: "\(folder)/token"
         )
     }
 
     private static func read(_ path: String) throws(KubeconfigError) -> KubeconfigFile {
-        guard let data = tryOrLog({ try GivenFile.contents(of: path) }) else {
+        guard let data = tryOrLog({ try UserInputFile.contents(of: path) }) else {
             throw KubeconfigError.broken(path, why: "it cannot be read")
         }
-        guard let text = WrittenText.decode(data) else {
+        guard let text = TextFileDecoder.decode(data) else {
             throw KubeconfigError.broken(path, why: "it is not UTF-8 text")
         }
         return try parse(text, path)
@@ -98,7 +98,7 @@ package struct Kubeconfig: Sendable, Hashable {
     private static func parse(_ text: String, _ place: String) throws(KubeconfigError) -> KubeconfigFile {
         do {
             var file = try YAMLDecoder().decode(KubeconfigFile.self, from: text)
-            if let root = try Yams.compose(yaml: text) { file.pluginConfigs = PluginConfigs.read(root) }
+            if let root = try Yams.compose(yaml: text) { file.pluginConfigs = ExecPluginConfigs.read(root) }
             return file
         } catch {
             throw KubeconfigError.broken(place, why: KubeconfigError.line(of: error))

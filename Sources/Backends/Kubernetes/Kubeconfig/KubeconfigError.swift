@@ -16,7 +16,7 @@ package enum KubeconfigError: Error, Hashable, Sendable {
         if case DecodingError.keyNotFound(let key, _) = error { return "\(key.stringValue) is missing" }
         // The text of the line may be a token or a key.
         if case DecodingError.dataCorrupted(let context) = error, let cause = context.underlyingError as? YamlError {
-            let fault = YAMLFault(cause)
+            let fault = YAMLSyntaxError(cause)
             return fault.line.map { "line \($0): \(fault.problem)" } ?? fault.problem
         }
         return "it is no kubeconfig"

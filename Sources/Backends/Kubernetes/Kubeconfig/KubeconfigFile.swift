@@ -13,7 +13,7 @@ struct KubeconfigFile: Decodable {
     }
 
     /// As kubectl does, only the entries that the context names are looked at: others may be empty or broken.
-    struct Entry<Value: Decodable>: Decodable {
+    struct LazilyValidatedEntry<Value: Decodable>: Decodable {
         private let content: Result<Value, any Error>
 
         init(from decoder: any Decoder) { content = Result { try Value(from: decoder) } }
@@ -23,15 +23,15 @@ struct KubeconfigFile: Decodable {
 
     struct NamedCluster: Decodable {
         var name: String?
-        var cluster: Entry<ClusterEntry>?
+        var cluster: LazilyValidatedEntry<ClusterEntry>?
     }
     struct NamedContext: Decodable {
         var name: String?
-        var context: Entry<ContextEntry>?
+        var context: LazilyValidatedEntry<ContextEntry>?
     }
     struct NamedUser: Decodable {
         var name: String?
-        var user: Entry<UserEntry>?
+        var user: LazilyValidatedEntry<UserEntry>?
     }
     struct ContextEntry: Decodable {
         var cluster: String?
@@ -54,8 +54,8 @@ struct KubeconfigFile: Decodable {
             case proxy = "proxy-url"
         }
     }
-    struct Exec: Decodable {
-        struct Variable: Decodable {
+    struct ExecConfig: Decodable {
+        struct EnvironmentVariable: Decodable {
             var name: String
             var value: String
         }
@@ -63,7 +63,7 @@ struct KubeconfigFile: Decodable {
         var apiVersion: String
         var command: String
         var args: [String]?
-        var env: [Variable]?
+        var env: [EnvironmentVariable]?
         var interactiveMode: String?
         var installHint: String?
         var provideClusterInfo: Bool?
@@ -77,10 +77,10 @@ struct KubeconfigFile: Decodable {
         var tokenFile: String?
         var username: String?
         var impersonated: String?
-        var exec: Exec?
-        var provider: Plugin?
+        var exec: ExecConfig?
+        var provider: AuthProviderConfig?
 
-        struct Plugin: Decodable {}
+        struct AuthProviderConfig: Decodable {}
 
         /// What this program does not know how to do, where the entry asks for it.
         var unsupported: String? {

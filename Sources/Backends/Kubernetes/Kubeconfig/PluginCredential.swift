@@ -10,7 +10,7 @@ struct PluginCredential: Sendable {
     private var key: String?
     private var expires: Instant?
     /// Certificate and key together; nil without them.
-    private(set) var identity: HTTPWay.Identity?
+    private(set) var identity: HTTPOptions.ClientCertificate?
 
     /// - Parameter fields: the `status` of an ExecCredential.
     init(_ fields: [String: String]) {
@@ -27,21 +27,21 @@ struct PluginCredential: Sendable {
     /// - Throws: `ControlError` where the certificate or its key cannot be read.
     mutating func complete(from source: String) throws {
         guard let certificate else { return }
-        let own = Kubeconfig.Material(pem: certificate, source: source)
-        identity = try TLSMaterial.identity(own, Kubeconfig.Material(pem: key ?? "", source: source))
-        let end = try TLSMaterial.end(of: own)
+        let own = Kubeconfig.PEMData(pem: certificate, source: source)
+        identity = try KubeconfigTLS.identity(own, Kubeconfig.PEMData(pem: key ?? "", source: source))
+        let end = try KubeconfigTLS.end(of: own)
         expires = expires ?? end
     }
 }
 
 /// Keeps what a plugin gave until it ends or is refused.
-actor PluginCredentials {
+actor PluginCredentialCache {
     private let plugin: CredentialPlugin
-    private let time: any Timepiece
+    private let time: any WallClock
     private var present: PluginCredential?
     private var asking: Task<PluginCredential, any Error>?
 
-    init(_ plugin: CredentialPlugin, time: any Timepiece) {
+    init(_ plugin: CredentialPlugin, time: any WallClock) {
         self.plugin = plugin
         self.time = time
     }

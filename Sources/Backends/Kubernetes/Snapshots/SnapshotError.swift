@@ -7,7 +7,7 @@ package enum SnapshotError: Error, Hashable, Sendable {
     /// `why` says where in the file.
     case broken(file: String, why: String)
     case notObjects(file: String)
-    case format(Format, file: String)
+    case format(UnsupportedFormat, file: String)
     case lacks(kind: String, file: String)
     /// Pods of one would be planned onto nodes of another.
     case severalClusters(file: String)
@@ -15,7 +15,7 @@ package enum SnapshotError: Error, Hashable, Sendable {
     case refusal(String, file: String)
 
     /// What a file is that holds no objects, or is packed in a way that is not read.
-    package enum Format: Hashable, Sendable {
+    package enum UnsupportedFormat: Hashable, Sendable {
         case zstandard
         case zip
         case table
@@ -58,7 +58,7 @@ extension SnapshotError: CustomStringConvertible {
     }
 }
 
-extension SnapshotError.Format {
+extension SnapshotError.UnsupportedFormat {
     fileprivate var remedy: String {
         switch self {
         case .zstandard:

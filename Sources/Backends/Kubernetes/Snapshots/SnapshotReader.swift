@@ -25,8 +25,8 @@ package enum SnapshotReader {
     package static func take(
         from paths: [String],
         standardInput: FileHandle = .standardInput
-    ) throws(SnapshotError) -> TakenSnapshot {
-        TakenSnapshot(try collect(paths, standardInput, keepsObjects: true))
+    ) throws(SnapshotError) -> KubernetesSnapshot {
+        KubernetesSnapshot(try collect(paths, standardInput, keepsObjects: true))
     }
 
     private static func collect(
@@ -63,7 +63,7 @@ package enum SnapshotReader {
             let isFirst = data.isEmpty
             data.append(part)
             if isFirst, part.count > 1 << 12 {
-                let form = part.withUnsafeBytes { SnapshotForm($0.bindMemory(to: UInt8.self)) }
+                let form = part.withUnsafeBytes { SnapshotFormat($0.bindMemory(to: UInt8.self)) }
                 if form == .unknown { throw SnapshotError.notObjects(file: file) }
             }
             if data.count > longest {
@@ -95,11 +95,11 @@ package enum SnapshotReader {
             try body()
         } catch let error as SnapshotError {
             throw error
-        } catch NoObject.table {
+        } catch NotKubernetesObjectError.table {
             throw .format(.table, file: file)
-        } catch NoObject.refusal(let message) {
+        } catch NotKubernetesObjectError.refusal(let message) {
             throw .refusal(message, file: file)
-        } catch is NoObject {
+        } catch is NotKubernetesObjectError {
             throw .notObjects(file: file)
         } catch let error as JSONError {
             throw .broken(file: file, why: "\(error)")
@@ -112,7 +112,7 @@ package enum SnapshotReader {
     static func read(
         _ bytes: UnsafeRawBufferPointer,
         _ file: String,
-        pages: MappedPages? = nil,
+        pages: MappedPageReleaser? = nil,
         into collector: inout ObjectCollector,
         layer: Int = 0
     ) throws {
@@ -121,7 +121,7 @@ package enum SnapshotReader {
         func unpacked(_ content: [UInt8]) throws {
             try content.withUnsafeBytes { try read($0, file, into: &collector, layer: layer + 1) }
         }
-        switch SnapshotForm(text) {
+        switch SnapshotFormat(text) {
         case .json(let start): try readJSON(text, from: start, file, pages, into: &collector)
         case .yaml(let start): try unpacked(try json(ofYAML: text, from: start, file))
         case .utf16(let encoding):
@@ -146,17 +146,17 @@ package enum SnapshotReader {
         _ bytes: UnsafeBufferPointer<UInt8>,
         from start: Int,
         _ file: String,
-        _ pages: MappedPages?,
+        _ pages: MappedPageReleaser?,
         into collector: inout ObjectCollector
     ) throws {
         var cursor = JSONCursor(bytes)
         cursor.offset = start
-        let shared = SharedParts(pages: pages)
+        let shared = ParseCache(pages: pages)
         defer { if shared.saysReadiness { collector.gaps.saysReadiness = true } }
         try collector.readDocument(&cursor, shared)
         cursor.skipRemarks(into: &collector)
         while !cursor.isAtEnd() {
-            do { try collector.readDocument(&cursor, shared) } catch is NoObject {
+            do { try collector.readDocument(&cursor, shared) } catch is NotKubernetesObjectError {
                 throw SnapshotError.broken(file: file, why: "what stands behind the first objects is none")
             }
             cursor.skipRemarks(into: &collector)
@@ -169,10 +169,10 @@ package enum SnapshotReader {
         _ file: String
     ) throws -> [UInt8] {
         do {
-            let json = try YAMLObjects(String(decoding: bytes[start...], as: UTF8.self)).json
+            let json = try YAMLToJSONConverter(String(decoding: bytes[start...], as: UTF8.self)).json
             if json.isEmpty { throw SnapshotError.notObjects(file: file) }
             return json
-        } catch let fault as YAMLFault {
+        } catch let fault as YAMLSyntaxError {
             let above = bytes[..<start].count { $0 == UInt8(ascii: "\n") }
             let place = fault.line.map { " at line \($0 + above)" } ?? ""
             throw SnapshotError.broken(file: file, why: "unexpected YAML\(place): \(fault.problem)")
@@ -201,11 +201,11 @@ package enum SnapshotReader {
             } else {
                 try TarArchive.forEachFile(in: bytes, where: SnapshotFiles.mayHoldObjects, readFile)
             }
-        } catch ZipArchive.Fault.unreadable {
+        } catch ZipArchive.ReadError.unreadable {
             throw SnapshotError.format(.zip, file: archive)
-        } catch is ZipArchive.Fault {
+        } catch is ZipArchive.ReadError {
             throw SnapshotError.broken(file: archive, why: "is cut off, or no sound zip archive")
-        } catch is TarArchive.Damage {
+        } catch is TarArchive.MalformedArchiveError {
             throw SnapshotError.broken(file: archive, why: "is cut off, or no sound tar archive")
         }
     }

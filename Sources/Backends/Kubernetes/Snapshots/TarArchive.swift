@@ -1,7 +1,7 @@
 /// A tar archive: POSIX `ustar`, with the long names that GNU tar and pax give.
 enum TarArchive {
     /// It ends within a file, or is none.
-    struct Damage: Error {}
+    struct MalformedArchiveError: Error {}
 
     private static let block = 512
 
@@ -17,7 +17,7 @@ enum TarArchive {
             let header = bytes[offset..<offset + block]
             let start = offset + block
             guard let size = number(header.dropFirst(124).prefix(12)), size <= bytes.count - start else {
-                throw Damage()
+                throw MalformedArchiveError()
             }
             let content = UnsafeRawBufferPointer(rebasing: bytes[start..<start + size])
             switch header[offset + 156] {

@@ -3,7 +3,7 @@ import Support
 
 /// A zip archive (PKWARE's APPNOTE.TXT), as Windows, browsers and support portals make them.
 enum ZipArchive {
-    enum Fault: Error {
+    enum ReadError: Error {
         /// It ends too early, or its parts do not fit together.
         case damaged
         /// It has a password, or a file in it is packed otherwise than with deflate.
@@ -18,7 +18,7 @@ enum ZipArchive {
     ) throws {
         var (count, offset) = try directory(of: bytes)
         while count > 0 {
-            let entry = try Entry(bytes, at: offset)
+            let entry = try DirectoryEntry(bytes, at: offset)
             if isWanted(entry.name) { try entry.withContent(bytes) { try body(entry.name, $0) } }
             offset = entry.end
             count -= 1
@@ -33,14 +33,14 @@ enum ZipArchive {
             guard let count = bytes.number(at: place + 10, bytes: 2), let start = bytes.number(at: place + 16, bytes: 4)
             else { break }
             // Larger ones have their figures elsewhere.
-            if count == 0xFFFF || start == 0xFFFF_FFFF { throw Fault.unreadable }
+            if count == 0xFFFF || start == 0xFFFF_FFFF { throw ReadError.unreadable }
             return (count, start)
         }
-        throw Fault.damaged
+        throw ReadError.damaged
     }
 
     /// What the directory says of a file.
-    private struct Entry {
+    private struct DirectoryEntry {
         var name: String
         /// Where the next entry begins.
         var end: Int
@@ -52,29 +52,29 @@ enum ZipArchive {
 
         init(_ bytes: UnsafeRawBufferPointer, at offset: Int) throws {
             func number(_ place: Int, _ count: Int) throws -> Int {
-                guard let number = bytes.number(at: offset + place, bytes: count) else { throw Fault.damaged }
+                guard let number = bytes.number(at: offset + place, bytes: count) else { throw ReadError.damaged }
                 return number
             }
-            guard try number(0, 4) == 0x0201_4B50 else { throw Fault.damaged }
+            guard try number(0, 4) == 0x0201_4B50 else { throw ReadError.damaged }
             isEncrypted = try number(8, 2) & 1 != 0
             (method, packedSize, size) = (try number(10, 2), try number(20, 4), try number(24, 4))
             header = try number(42, 4)
             let nameEnd = offset + 46 + (try number(28, 2))
             end = nameEnd + (try number(30, 2)) + (try number(32, 2))
-            guard end <= bytes.count else { throw Fault.damaged }
+            guard end <= bytes.count else { throw ReadError.damaged }
             name = String(decoding: bytes[offset + 46..<nameEnd], as: UTF8.self)
         }
 
         func withContent(_ bytes: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) throws -> Void) throws {
-            if isEncrypted || ![0, 8].contains(method) || size == 0xFFFF_FFFF { throw Fault.unreadable }
+            if isEncrypted || ![0, 8].contains(method) || size == 0xFFFF_FFFF { throw ReadError.unreadable }
             guard let nameSize = bytes.number(at: header + 26, bytes: 2),
                 let moreSize = bytes.number(at: header + 28, bytes: 2)
-            else { throw Fault.damaged }
+            else { throw ReadError.damaged }
             let start = header + 30 + nameSize + moreSize
-            guard start + packedSize <= bytes.count else { throw Fault.damaged }
+            guard start + packedSize <= bytes.count else { throw ReadError.damaged }
             let packed = UnsafeRawBufferPointer(rebasing: bytes[start..<start + packedSize])
             if method == 0 { return try body(packed) }
-            guard let content = tryOrLog({ try Gzip.inflate(packed, size: size) }) else { throw Fault.damaged }
+            guard let content = tryOrLog({ try Gzip.inflate(packed, size: size) }) else { throw ReadError.damaged }
             try content.withUnsafeBytes(body)
         }
     }

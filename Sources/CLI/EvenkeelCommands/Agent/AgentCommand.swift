@@ -32,19 +32,19 @@ struct AgentCommand: AsyncParsableCommand {
     @Flag(help: .hidden)
     var trial = false
 
-    @OptionGroup var service: ServiceOptions
+    @OptionGroup var service: UnattendedCommandOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             // A program that came with an order works in place of this one, also where it needs newer settings.
             if !trial { renewal.start(arguments) }
             let settings = try site.settings()
             let agent = try await agent(settings)
             if trial { return try await agent.lookOnTrial() }
             if trustClock { try agent.trustClock() }
-            let machines = DeadMachineWatch(site, agent.program, agent.maintenance)
+            let machines = DeadMachineMonitor(site, agent.program, agent.maintenance)
             if once {
                 try await untilSignalled([{ try await lookOnce(agent, machines) }])
                 // A new program takes over, with the order that it came for.
@@ -52,24 +52,24 @@ struct AgentCommand: AsyncParsableCommand {
             }
             let pause = settings.orders.every
             try await untilSignalled([{ try await look(again: pause, agent) }, machines.watch]) {
-                Console.note("evenkeel: checks for orders every \(DurationLabel.text(pause)); Ctrl-C ends it")
+                Console.note("evenkeel: checks for orders every \(DurationFormatter.text(pause)); Ctrl-C ends it")
             }
         }
     }
 
     /// Neither of the two looks fails because the other one does.
-    private func lookOnce(_ agent: Agent, _ machines: DeadMachineWatch) async throws {
+    private func lookOnce(_ agent: SiteAgent, _ machines: DeadMachineMonitor) async throws {
         var failure = agent.cluster.trouble
         do { if failure == nil { try await machines.look(once: true) } } catch {
             try Task.checkCancellation()
             failure = "\(error)"
         }
         try await agent.look()
-        if let failure { throw CommandFailure(failure) }
+        if let failure { throw CommandError(failure) }
     }
 
     /// A network that is away, or a cluster, is no reason to end.
-    private func look(again pause: Duration, _ first: Agent) async throws {
+    private func look(again pause: Duration, _ first: SiteAgent) async throws {
         var agent = first
         while true {
             do {
@@ -80,7 +80,7 @@ struct AgentCommand: AsyncParsableCommand {
                 try Task.checkCancellation()
                 Console.note("evenkeel: \(error); tries again")
             }
-            try await SystemTime().sleep(until: SystemTime().now + pause)
+            try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + pause)
             // While the settings are invalid, the agent takes orders and reports with the last valid ones.
             do { agent = try await self.agent(try site.settings(), known: agent.cluster) } catch {
                 try Task.checkCancellation()
@@ -91,52 +91,57 @@ struct AgentCommand: AsyncParsableCommand {
 
     private var arguments: [String] { Array(CommandLine.arguments.dropFirst()) }
 
-    private var renewal: Renewal { service.renewal(at: site) }
+    private var renewal: SelfUpdate { service.renewal(at: site) }
 
     /// - Parameter known: the cluster as this process has seen it last.
-    private func agent(_ settings: SiteSettings, known: AgentCluster? = nil) async throws -> Agent {
+    private func agent(_ settings: Settings, known: AgentClusterInfo? = nil) async throws -> SiteAgent {
         let orders = settings.orders
         guard let from = orders.from, orders.signers != nil else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(site.file): orders: `from` and `signers` are missing: say where orders come from, and who may sign",
                 code: .usage
             )
         }
         let cluster = try await cluster(settings, known: known)
         let name = ClusterName(cluster.name, identity: cluster.identity)
-        return Agent(
+        return SiteAgent(
             orders,
             from: from,
             cluster: cluster,
             program: try service.program(on: name, at: site, arguments: arguments),
-            maintenance: LiveMaintenanceSite(site, settings, cluster: name, state: try service.runs(on: name)),
-            release: Release.version,
+            maintenance: LiveScheduledMaintenanceContext(
+                site,
+                settings,
+                cluster: name,
+                state: try service.runs(on: name)
+            ),
+            release: ProgramVersion.version,
             authorities: settings.ca,
-            time: WallClock()
+            time: SystemWallClock()
         ) {
             Console.note($0)
         }
     }
 
     /// An agent whose cluster is away must still report that, and take a revocation. A new program on trial must reach it.
-    private func cluster(_ settings: SiteSettings, known: AgentCluster?) async throws -> AgentCluster {
+    private func cluster(_ settings: Settings, known: AgentClusterInfo?) async throws -> AgentClusterInfo {
         do { return try await site.withBackend(settings) { try await Self.cluster(of: $0, settings) } } catch
             where !trial && !Task.isCancelled
         {
             let runs = site.localClusterName(settings).flatMap { name in
                 tryOrLog { try service.runs(on: ClusterName(name)) }
             }
-            guard var last = try known ?? runs.flatMap(AgentCluster.last(in:)) else { throw error }
+            guard var last = try known ?? runs.flatMap(AgentClusterInfo.last(in:)) else { throw error }
             last.trouble = "\(error)"
             return last
         }
     }
 
-    private static func cluster(of backend: any Backend, _ settings: SiteSettings) async throws -> AgentCluster {
+    private static func cluster(of backend: any ClusterBackend, _ settings: Settings) async throws -> AgentClusterInfo {
         guard let identity = try await backend.identity() else {
-            throw CommandFailure("the cluster does not tell its identity: allow `get` of the namespace kube-system")
+            throw CommandError("the cluster does not tell its identity: allow `get` of the namespace kube-system")
         }
-        return AgentCluster(
+        return AgentClusterInfo(
             name: settings.cluster ?? backend.clusterName,
             identity: identity,
             hasSnapshots: backend.snapshots != nil,

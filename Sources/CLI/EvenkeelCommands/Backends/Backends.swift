@@ -9,7 +9,7 @@ import Support
 import Synchronization
 
 /// Makes backends: the one place that knows which orchestrators there are.
-extension SiteOptions {
+extension ClusterOptions {
     /// The cluster's API, by the way that the command line or the settings name.
     ///
     /// - Parameters:
@@ -17,12 +17,12 @@ extension SiteOptions {
     ///   - sudoPassword: nil for the one that the settings name, if they do.
     ///   - serverWait: nil unless the command continues a run.
     func backend(
-        _ settings: SiteSettings,
-        access: SSHAccess? = nil,
+        _ settings: Settings,
+        access: SSHAccessResolver? = nil,
         sudoPassword: String? = nil,
-        serverWait: ServerWait? = nil
-    ) async throws -> any Backend {
-        let isConnecting = Flag()
+        serverWait: APIServerWait? = nil
+    ) async throws -> any ClusterBackend {
+        let isConnecting = AtomicFlag()
         defer { isConnecting.lower() }
         // Later on a run is at work on these machines, and tells what it does.
         let note: @Sendable (String) -> Void = { reason in
@@ -40,8 +40,8 @@ extension SiteOptions {
         return try await KubernetesClient.connect(
             by: routes,
             userAgent: "evenkeel",
-            time: SystemTime(),
-            rate: RequestRate(
+            time: MonotonicWallClock(),
+            rate: RequestRateLimit(
                 perSecond: settings.kubernetes.requestsPerSecond,
                 burst: settings.kubernetes.burst
             ),
@@ -52,7 +52,7 @@ extension SiteOptions {
     }
 
     /// The name under which the cluster's runs are recorded; nil if only a connection can tell it.
-    func localClusterName(_ settings: SiteSettings) -> String? {
+    func localClusterName(_ settings: Settings) -> String? {
         if let name = settings.cluster { return name }
         guard swarm(settings) == nil, compose(settings) == nil, ecs(settings) == nil else { return nil }
         if kubeconfig == nil, !settings.kubernetes.via.isEmpty { return context ?? settings.kubernetes.context }
@@ -62,11 +62,11 @@ extension SiteOptions {
 
     /// Does `body` with a backend, which is closed afterwards.
     func withBackend<Value>(
-        _ settings: SiteSettings,
-        access: SSHAccess? = nil,
+        _ settings: Settings,
+        access: SSHAccessResolver? = nil,
         sudoPassword: String? = nil,
-        serverWait: ServerWait? = nil,
-        _ body: (any Backend) async throws -> Value
+        serverWait: APIServerWait? = nil,
+        _ body: (any ClusterBackend) async throws -> Value
     ) async throws -> Value {
         let backend = try await serverWait.retrying {
             try await self.backend(settings, access: access, sudoPassword: sudoPassword, serverWait: serverWait)
@@ -81,7 +81,7 @@ extension SiteOptions {
         }
     }
 
-    private func localKubeconfig(_ settings: SiteSettings) throws -> (config: Kubeconfig, path: String) {
+    private func localKubeconfig(_ settings: Settings) throws -> (config: Kubeconfig, path: String) {
         let environment = ProcessInfo.processInfo.environment["KUBECONFIG"]
         // With `via` that key is a file on a node.
         let own = settings.kubernetes.via.isEmpty ? settings.kubernetes.kubeconfig : nil
@@ -91,7 +91,7 @@ extension SiteOptions {
         return (config, path)
     }
 
-    private func directRoutes(_ settings: SiteSettings) throws -> [any APIRoute] {
+    private func directRoutes(_ settings: Settings) throws -> [any APIRoute] {
         let (loaded, path) = try localKubeconfig(settings)
         var config = loaded
         if config.skipsVerification {
@@ -100,7 +100,7 @@ extension SiteOptions {
             )
         }
         if config.proxy == nil, let server = URL(string: config.server) {
-            config.proxy = WebProxy.named(for: server, in: ProcessInfo.processInfo.environment)
+            config.proxy = HTTPProxyResolver.named(for: server, in: ProcessInfo.processInfo.environment)
         }
         return config.routes(to: settings.kubernetes.endpoints)
     }
@@ -112,17 +112,17 @@ extension SiteOptions {
     }
 
     private func routes(
-        through settings: SiteSettings,
-        access: SSHAccess?,
+        through settings: Settings,
+        access: SSHAccessResolver?,
         sudoPassword: String?
     ) async throws -> [any APIRoute] {
-        var access = try access ?? SSHAccess(settings, self)
+        var access = try access ?? SSHAccessResolver(settings, self)
         let targets = try settings.kubernetes.via.map { try access.gateway($0) }
         var options = try await access.options()
         options.usesSudo = settings.ssh.become == .sudo
         options.sudoPassword = try sudoPassword ?? SudoOptions.parse([]).password(orFrom: settings.ssh.sudoPasswordFile)
         return targets.map { target in
-            NodeRoute(
+            SSHTunnelAPIRoute(
                 target,
                 file: settings.kubernetes.kubeconfig,
                 context: context ?? settings.kubernetes.context,
@@ -145,7 +145,7 @@ extension Cluster {
 }
 
 /// True until it is lowered.
-private final class Flag: Sendable {
+private final class AtomicFlag: Sendable {
     private let raised = Atomic<Bool>(true)
 
     var isRaised: Bool { raised.load(ordering: .relaxed) }
@@ -153,7 +153,7 @@ private final class Flag: Sendable {
     func lower() { raised.store(false, ordering: .relaxed) }
 }
 
-extension Backend {
+extension ClusterBackend {
     /// Only Kubernetes is reached with a client certificate; nil for none.
     func endOfClientCertificate() async throws -> Instant? {
         try await (self as? KubernetesClient)?.clientCertificateEnd()

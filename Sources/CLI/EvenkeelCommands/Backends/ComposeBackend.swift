@@ -7,39 +7,42 @@ import NodeAccess
 import SSH
 import Support
 
-extension SiteOptions {
+extension ClusterOptions {
     /// The hosts of the settings, where they name any and the command line no other cluster.
-    func compose(_ settings: SiteSettings) -> ComposeSettings? {
+    func compose(_ settings: Settings) -> ComposeSettings? {
         kubeconfig == nil && swarmVia == nil && settings.compose.isGiven ? settings.compose : nil
     }
 
     /// - Parameter access: how the hosts are reached; nil for what the options and the settings say.
-    func connect(_ compose: ComposeSettings, _ settings: SiteSettings, access: SSHAccess?) async throws -> ComposeHosts
-    {
-        var access = try access ?? SSHAccess(settings, self)
+    func connect(
+        _ compose: ComposeSettings,
+        _ settings: Settings,
+        access: SSHAccessResolver?
+    ) async throws -> ComposeCluster {
+        var access = try access ?? SSHAccessResolver(settings, self)
         let hosts = try compose.hosts.map { try access.gateway($0, of: "compose.hosts") }
         let balancers = try (settings.balancer?.via ?? []).map { try access.gateway($0, of: "balancer.via") }
         var options = try await access.options()
         options.usesSudo = settings.ssh.become == .sudo
         let shell = balancers.isEmpty ? nil : try await access.shell()
-        return try await ComposeHosts.connect(
-            by: hosts.map { ManagerRoute($0, options) },
+        return try await ComposeCluster.connect(
+            by: hosts.map { DockerOverSSHRoute($0, options) },
             addresses: Dictionary(hosts.map { ($0.node, $0.ssh.host) }, uniquingKeysWith: { first, _ in first }),
-            balancer: settings.balancer.map { BalancerCommands($0, machines: balancers, shell: shell) },
-            time: SystemTime()
+            balancer: settings.balancer.map { ShellCommandLoadBalancer($0, machines: balancers, shell: shell) },
+            time: MonotonicWallClock()
         )
     }
 }
 
 /// Tells a load balancer by the site's own commands.
-struct BalancerCommands: Balancer {
-    private let settings: BalancerSettings
-    private let machines: [NodeTarget]
+struct ShellCommandLoadBalancer: LoadBalancer {
+    private let settings: LoadBalancerSettings
+    private let machines: [NodeSSHTarget]
     private let shell: SSHNodeShell?
 
     private static let limit: Duration = .seconds(60)
 
-    init(_ settings: BalancerSettings, machines: [NodeTarget], shell: SSHNodeShell?) {
+    init(_ settings: LoadBalancerSettings, machines: [NodeSSHTarget], shell: SSHNodeShell?) {
         (self.settings, self.machines, self.shell) = (settings, machines, shell)
     }
 
@@ -62,7 +65,7 @@ struct BalancerCommands: Balancer {
 
     private func require(_ script: String, _ key: String, _ host: String) async throws {
         guard let failure = try await failure(of: script, host) else { return }
-        throw ControlError.unexpected("balancer.\(key) for \(host): \(failure)")
+        throw ClusterAPIError.unexpected("balancer.\(key) for \(host): \(failure)")
     }
 
     /// Each machine may have a balancer of its own, which has to know a host.
@@ -77,7 +80,7 @@ struct BalancerCommands: Balancer {
     }
 
     /// Where the commands run; nil stands for this machine.
-    private var places: [NodeTarget?] {
+    private var places: [NodeSSHTarget?] {
         if machines.isEmpty { return [nil] }
         return machines
     }
@@ -90,11 +93,11 @@ struct BalancerCommands: Balancer {
         return nil
     }
 
-    private func failure(of script: String, _ host: String, on machine: NodeTarget?) async throws -> String? {
+    private func failure(of script: String, _ host: String, on machine: NodeSSHTarget?) async throws -> String? {
         guard let machine, let shell else {
             return try await LocalCommand.failure(of: script, variables: ["HOST": host], timeout: Self.limit)
         }
-        let command = "HOST=\(ShellWords.quoted(host)) sh -c \(ShellWords.quoted(script))"
+        let command = "HOST=\(ShellCommandText.quoted(host)) sh -c \(ShellCommandText.quoted(script))"
         let result = try await shell.run(command, purpose: "load balancer command", on: machine, timeout: Self.limit)
         if result.succeeded { return nil }
         let words = result.standardOutput.text + result.standardError.text

@@ -5,13 +5,13 @@ import HTTP
 import Monitoring
 import Support
 
-extension SiteOptions {
+extension ClusterOptions {
     /// The ECS cluster of the settings, where the command line names no other cluster.
-    func ecs(_ settings: SiteSettings) -> ECSSettings? {
+    func ecs(_ settings: Settings) -> ECSSettings? {
         kubeconfig == nil && swarmVia == nil && settings.ecs.isGiven ? settings.ecs : nil
     }
 
-    func connect(_ ecs: ECSSettings, _ settings: SiteSettings) async throws -> ECSCluster {
+    func connect(_ ecs: ECSSettings, _ settings: Settings) async throws -> ECSCluster {
         let environment = ProcessInfo.processInfo.environment
         let profile = try AWSProfile.chosen(ecs.profile, environment: environment, home: HomeFolder.path)
         let own = ecs.cluster?.split(separator: ":", omittingEmptySubsequences: false)
@@ -20,36 +20,42 @@ extension SiteOptions {
             ecs.region ?? (own?.count == 6 ? own.map { String($0[3]) } : nil) ?? environment["AWS_REGION"]
             ?? environment["AWS_DEFAULT_REGION"] ?? profile?["region"]
         guard let region else {
-            throw CommandFailure("ecs.region: is missing, and neither AWS_REGION nor the profile names one")
+            throw CommandError("ecs.region: is missing, and neither AWS_REGION nor the profile names one")
         }
         let written =
             ecs.endpoint ?? environment["AWS_ENDPOINT_URL_ECS"] ?? environment["AWS_ENDPOINT_URL"]
             ?? profile?["endpoint_url"] ?? AWSRegion.endpoint(of: "ecs", in: region)
         guard let endpoint = URL(string: written), endpoint.host() != nil else {
-            throw CommandFailure("ecs.endpoint: \(written) is no URL: write it as https://HOST")
+            throw CommandError("ecs.endpoint: \(written) is no URL: write it as https://HOST")
         }
-        let carrier = AWSCarrier(authorities: settings.ca)
-        let identity = AWSIdentity(
+        let carrier = AWSHTTPTransport(authorities: settings.ca)
+        let identity = AWSCredentialProvider(
             environment: environment,
             profile: profile,
             isChosen: ecs.profile != nil,
             carrier: carrier,
-            time: SystemTime()
+            time: MonotonicWallClock()
         ) { try await LocalCommand.output(of: $0) }
-        let api = ECSAPI(endpoint: endpoint, region: region, identity: identity, carrier: carrier, time: SystemTime())
-        return try await ECSCluster.connect(to: ecs.cluster ?? "default", by: api, time: SystemTime())
+        let api = ECSAPI(
+            endpoint: endpoint,
+            region: region,
+            identity: identity,
+            carrier: carrier,
+            time: MonotonicWallClock()
+        )
+        return try await ECSCluster.connect(to: ecs.cluster ?? "default", by: api, time: MonotonicWallClock())
     }
 }
 
 /// Asks AWS, and the services that hand out its credentials, over HTTP.
-private struct AWSCarrier: WebCarrier {
+private struct AWSHTTPTransport: AWSTransport {
     /// A file of certificate authorities besides the machine's.
     let authorities: String?
 
     private static let bodyLimit = 64 << 20
 
-    func carry(_ request: WebRequest) async throws -> WebAnswer {
-        let proxy = WebProxy.named(for: request.url, in: ProcessInfo.processInfo.environment)
+    func carry(_ request: AWSRequest) async throws -> AWSResponse {
+        let proxy = HTTPProxyResolver.named(for: request.url, in: ProcessInfo.processInfo.environment)
         let message = HTTPRequest(
             HTTPRequest.Method(rawValue: request.method) ?? .GET,
             request.url.absoluteString,
@@ -60,6 +66,6 @@ private struct AWSCarrier: WebCarrier {
         )
         let client = HTTPClient(.asking(trusting: authorities, by: proxy))
         let answer = try await client.exchange(message, upTo: Self.bodyLimit)
-        return WebAnswer(status: answer.status, body: Data(answer.bytes))
+        return AWSResponse(status: answer.status, body: Data(answer.bytes))
     }
 }

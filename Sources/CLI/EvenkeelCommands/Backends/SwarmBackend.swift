@@ -3,9 +3,9 @@ import Docker
 import NodeAccess
 import Support
 
-extension SiteOptions {
+extension ClusterOptions {
     /// How the command line, or else the settings, reach a Docker Swarm; nil where the cluster is none.
-    func swarm(_ settings: SiteSettings) -> SwarmSettings? {
+    func swarm(_ settings: Settings) -> SwarmSettings? {
         if let swarmVia { return SwarmSettings(via: swarmVia.split(separator: ",").map(String.init)) }
         return kubeconfig == nil && settings.swarm.isGiven ? settings.swarm : nil
     }
@@ -13,36 +13,36 @@ extension SiteOptions {
     /// - Parameter access: how the managers are reached; nil for what the options and the settings say.
     func connect(
         _ swarm: SwarmSettings,
-        _ settings: SiteSettings,
-        access: SSHAccess?,
+        _ settings: Settings,
+        access: SSHAccessResolver?,
         passedOver: @escaping @Sendable (String) -> Void
     ) async throws -> SwarmCluster {
         try await SwarmCluster.connect(
             by: try await managerRoutes(to: swarm, settings, access),
             hosts: { host, address in
-                var access = try access ?? SSHAccess(settings, self)
+                var access = try access ?? SSHAccessResolver(settings, self)
                 let target = access.target(host, address: address)
-                return ManagerRoute(target, try await engineOptions(access, settings))
+                return DockerOverSSHRoute(target, try await engineOptions(access, settings))
             },
-            time: SystemTime(),
+            time: MonotonicWallClock(),
             passedOver: passedOver
         )
     }
 
     private func managerRoutes(
         to swarm: SwarmSettings,
-        _ settings: SiteSettings,
-        _ access: SSHAccess?
-    ) async throws -> [any EngineRoute] {
-        if !swarm.isGiven { throw CommandFailure("--swarm-via: names no manager: write it as m1,m2,m3", code: .usage) }
-        if let socket = swarm.socket { return [LocalEngine(socket: socket)] }
-        var access = try access ?? SSHAccess(settings, self)
+        _ settings: Settings,
+        _ access: SSHAccessResolver?
+    ) async throws -> [any DockerRoute] {
+        if !swarm.isGiven { throw CommandError("--swarm-via: names no manager: write it as m1,m2,m3", code: .usage) }
+        if let socket = swarm.socket { return [LocalDockerEngine(socket: socket)] }
+        var access = try access ?? SSHAccessResolver(settings, self)
         let targets = try swarm.via.map { try access.gateway($0, of: swarmVia == nil ? "swarm.via" : "--swarm-via") }
         let options = try await engineOptions(access, settings)
-        return targets.map { ManagerRoute($0, options) }
+        return targets.map { DockerOverSSHRoute($0, options) }
     }
 
-    private func engineOptions(_ access: SSHAccess, _ settings: SiteSettings) async throws -> SSHNodeShell.Options {
+    private func engineOptions(_ access: SSHAccessResolver, _ settings: Settings) async throws -> SSHNodeShell.Options {
         var options = try await access.options()
         options.usesSudo = settings.ssh.become == .sudo
         return options

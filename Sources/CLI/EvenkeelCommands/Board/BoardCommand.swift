@@ -18,7 +18,7 @@ struct BoardCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup var records: RecordOptions
+    @OptionGroup var records: JournalLocationOptions
 
     @Option(name: .customLong("run"), help: "The run; by default the last one.")
     var runID: String?
@@ -32,11 +32,16 @@ struct BoardCommand: AsyncParsableCommand {
     var listen: String?
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let place = records.place
-            let reader = try BoardReader(try place.file(), run: runID, place: place, time: SystemTime())
+            let reader = try DashboardJournalReader(
+                try place.file(),
+                run: runID,
+                place: place,
+                time: MonotonicWallClock()
+            )
             try await reader.open()
-            let board = try await BoardService.open(reader, at: listen)
+            let board = try await DashboardServer.open(reader, at: listen)
             try await untilSignalled([{ try await board.run() }]) {
                 Console.note("evenkeel: open \(board.link) in a browser; Ctrl-C ends the page, not the run")
             }

@@ -6,7 +6,7 @@ import Storage
 import Support
 import UnixSignals
 
-extension PolicySettings.Pace: ExpressibleByArgument {}
+extension PolicySettings.NextWaveStartMode: ExpressibleByArgument {}
 
 struct DemoCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -32,7 +32,7 @@ struct DemoCommand: AsyncParsableCommand {
     var seed: UInt64 = 1
 
     @Option(help: "When nodes start: eager or wave, as for `evenkeel run --pace`.")
-    var pace: PolicySettings.Pace?
+    var pace: PolicySettings.NextWaveStartMode?
 
     @Option(
         name: .customLong("state-dir"),
@@ -55,23 +55,23 @@ struct DemoCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             if swarm { return try await SwarmDemo(runOptions: runOptions + LogDestination.childArguments).run() }
             let record = keep.map { URL(fileURLWithPath: $0).path }
             if let record { try await Self.refuseOpenRun(in: record) }
             let folder = try DemoFolder()
             defer { folder.remove() }
             let sshd = try await DemoSSHServer.prepare(in: folder, addresses: (1...12).map { "127.0.77.\($0)" })
-            let server = PracticeServer(
-                cluster: .demo(seed: seed, startingAt: SystemTime().now),
+            let server = FakeAPIServer(
+                cluster: .demo(seed: seed, startingAt: MonotonicWallClock().now),
                 speed: 2
             )
-            let tour = DemoTour(folder: folder, record: record, runOptions: runOptions)
+            let tour = DemoWalkthrough(folder: folder, record: record, runOptions: runOptions)
             try await withThrowingTaskGroup(of: Void.self) { group in
                 defer { group.cancelAll() }
                 group.addTask { try await server.run() }
                 group.addTask { try await sshd.run() }
-                group.addTask { try await DemoMachines(server: server, folder: folder).live() }
+                group.addTask { try await DemoKubeletVersionReporter(server: server, folder: folder).live() }
                 group.addTask { try await Self.interruption(keeping: record) }
                 try folder.write(try await server.kubeconfig(), to: "kubeconfig")
                 try folder.writeSettings(port: sshd.port)
@@ -89,14 +89,14 @@ struct DemoCommand: AsyncParsableCommand {
 
     /// An interrupted demo leaves a run whose cluster is gone: it cannot be resumed, and would keep a new one from starting.
     private static func refuseOpenRun(in record: String) async throws {
-        guard let journal = tryOrLog({ try RecordPlace(state: record).journal() }),
+        guard let journal = tryOrLog({ try JournalLocation(state: record).journal() }),
             let last = try await journal.runs().first
         else {
             return
         }
-        let story = try await RunStory.read(last, from: journal, isLast: true)
+        let story = try await RunHistory.read(last, from: journal, isLast: true)
         if [.finished, .aborted].contains(story.state) { return }
-        throw CommandFailure(
+        throw CommandError(
             "--state-dir \(record): its last run has not come to its end: name another folder, or remove this one",
             code: .usage
         )
@@ -106,13 +106,13 @@ struct DemoCommand: AsyncParsableCommand {
     static func interruption(keeping record: String?) async throws {
         for await _ in await UnixSignalsSequence(trapping: endingSignals) {
             let left = record.map { "the simulated cluster is gone, and only the record in \($0) is left" }
-            throw CommandFailure("interrupted: \(left ?? "the demo leaves nothing behind")", code: .interrupted)
+            throw CommandError("interrupted: \(left ?? "the demo leaves nothing behind")", code: .interrupted)
         }
     }
 }
 
 /// The commands that a person would type, and what they answer.
-struct DemoTour: Sendable {
+struct DemoWalkthrough: Sendable {
     let folder: DemoFolder
     /// The folder that the run's record is kept in; nil if it goes with the demo.
     let record: String?
@@ -126,14 +126,16 @@ struct DemoTour: Sendable {
         try await step(["run", "plan.json", "--board"] + runOptions + state)
         try await step(["report", "--output", "json"] + state, into: "report.json")
         try folder.judge()
-        if let record { Console.note("\nThe record is kept: \(ShellWords.command(["report", "--state-dir", record]))") }
+        if let record {
+            Console.note("\nThe record is kept: \(ShellCommandText.command(["report", "--state-dir", record]))")
+        }
     }
 
     private func step(_ arguments: [String], into file: String? = nil) async throws {
-        if file == nil { Console.note("$ \(ShellWords.command(arguments))") }
+        if file == nil { Console.note("$ \(ShellCommandText.command(arguments))") }
         let output = file.map(folder.path)
         let words = LogDestination.childArguments + arguments
-        let succeeded = try await Subprogram.evenkeel(words, in: folder.root, output: output)
-        if !succeeded { throw CommandFailure("the demo ended early: evenkeel \(arguments[0]) failed") }
+        let succeeded = try await DemoSubprocess.evenkeel(words, in: folder.root, output: output)
+        if !succeeded { throw CommandError("the demo ended early: evenkeel \(arguments[0]) failed") }
     }
 }

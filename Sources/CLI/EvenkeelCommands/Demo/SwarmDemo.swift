@@ -7,20 +7,20 @@ struct SwarmDemo {
 
     func run() async throws {
         let path = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").map(String.init)
-        if let obstacle = EngineLab.obstacle(user: geteuid(), path: path + ["/usr/sbin", "/sbin"]) {
-            throw CommandFailure("no swarm can run here: \(obstacle)")
+        if let obstacle = LocalSwarmLab.obstacle(user: geteuid(), path: path + ["/usr/sbin", "/sbin"]) {
+            throw CommandError("no swarm can run here: \(obstacle)")
         }
         let folder = try DemoFolder()
         defer { folder.remove() }
-        try EngineLab.write(to: folder.root)
-        let tour = [folder.path("tour.sh"), Subprogram.ownPath] + runOptions
+        try LocalSwarmLab.write(to: folder.root)
+        let tour = [folder.path("tour.sh"), DemoSubprocess.ownPath] + runOptions
         try await withThrowingTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }
             group.addTask { try await DemoCommand.interruption(keeping: nil) }
             group.addTask {
                 let arguments = ["run", "--workers", "1", "--"] + tour
-                if try await !Subprogram.show(folder.path("swarm.sh"), arguments, in: folder.root) {
-                    throw CommandFailure("the demo ended early: its last lines say why")
+                if try await !DemoSubprocess.show(folder.path("swarm.sh"), arguments, in: folder.root) {
+                    throw CommandError("the demo ended early: its last lines say why")
                 }
             }
             try await group.next()

@@ -30,12 +30,12 @@ struct DoctorCommand: AsyncParsableCommand {
     @Flag(help: "Log in to the nodes too: disks, clocks, certificates, etcd.")
     var ssh = false
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let settings = try site.settings()
-            let waivers = try Policy(settings.policy, file: site.file).waivers
+            let waivers = try MaintenancePolicy(settings.policy, file: site.file).waivers
             var (cluster, system, report) = try await site.withBackend(settings) { backend in
                 var cluster = try await backend.snapshot()
                 let report = try await backend.health?.healthReport() ?? HealthReport(of: cluster)
@@ -44,11 +44,17 @@ struct DoctorCommand: AsyncParsableCommand {
             }
             let machines = ssh ? try await machines(of: cluster, settings) : nil
             if let machines { cluster.evidence.merge(machines.evidence.evidence) }
-            var diagnosis = Diagnosis(of: cluster, in: system, report, waivers: waivers, at: SystemTime().now)
-            if let machines { diagnosis.look(at: machines, SystemTime().now) }
+            var diagnosis = ClusterDiagnosis(
+                of: cluster,
+                in: system,
+                report,
+                waivers: waivers,
+                at: MonotonicWallClock().now
+            )
+            if let machines { diagnosis.look(at: machines, MonotonicWallClock().now) }
             switch output {
             case .json: Console.result(try Console.json(diagnosis))
-            case .text: Console.screen(Self.colored(VisibleText.of(diagnosis.text), color: Console.usesColor))
+            case .text: Console.screen(Self.colored(TerminalSafeText.of(diagnosis.text), color: Console.usesColor))
             }
             if diagnosis.findings.contains(where: { $0.severity == .broken }) {
                 throw ExitCode(ExitStatus.failed.rawValue)
@@ -66,7 +72,7 @@ struct DoctorCommand: AsyncParsableCommand {
         }.joined(separator: "\n")
     }
 
-    private func machines(of cluster: Cluster, _ settings: SiteSettings) async throws -> MachineReport {
-        try await MachineReport.read(try SSHAccess(settings, site).fleet(cluster.nodes), of: cluster)
+    private func machines(of cluster: Cluster, _ settings: Settings) async throws -> MachineHealthReport {
+        try await MachineHealthReport.read(try SSHAccessResolver(settings, site).fleet(cluster.nodes), of: cluster)
     }
 }

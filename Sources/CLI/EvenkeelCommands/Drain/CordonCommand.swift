@@ -25,15 +25,15 @@ struct CordonCommand: AsyncParsableCommand {
     )
     var state: String?
 
-    @OptionGroup var change: ChangeOptions
+    @OptionGroup var change: DryRunOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let settings = try site.settings()
             try await site.withBackend(settings) { backend in
-                let states = try await HandCordon(backend, dryRun: change.dryRun).cordon(nodes)
+                let states = try await ManualCordon(backend, dryRun: change.dryRun).cordon(nodes)
                 if !change.dryRun { await states.noteCordons(on: backend, settings, state: state) }
                 try Console.result(states, as: change.output, text: states.text)
             }
@@ -73,21 +73,21 @@ struct UncordonCommand: AsyncParsableCommand {
     )
     var state: String?
 
-    @OptionGroup var change: ChangeOptions
+    @OptionGroup var change: DryRunOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     /// Nil for a cordon without an owner, which scripts may still call `nobody`.
-    private var wanted: String? { ["none", "nobody"].contains(owner) ? nil : owner ?? Operator.name }
+    private var wanted: String? { ["none", "nobody"].contains(owner) ? nil : owner ?? CurrentUser.name }
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let settings = try site.settings()
             try await site.withBackend(settings) { backend in
-                let steps = tryOrLog { try SSHAccess(settings, site) }.map {
-                    StepCheck($0, become: settings.ssh.become, sudoPassword: nil)
+                let steps = tryOrLog { try SSHAccessResolver(settings, site) }.map {
+                    RunningStepCheck($0, become: settings.ssh.become, sudoPassword: nil)
                 }
-                let hand = HandCordon(backend, dryRun: change.dryRun, steps: steps)
+                let hand = ManualCordon(backend, dryRun: change.dryRun, steps: steps)
                 let states = try await hand.uncordon(nodes, of: wanted)
                 if !change.dryRun, let wanted {
                     await states.note(in: wanted, on: backend, settings, state: state)
@@ -95,18 +95,18 @@ struct UncordonCommand: AsyncParsableCommand {
                 try Console.result(states, as: change.output, text: states.text)
                 let left = states.left
                 if !left.isEmpty {
-                    throw CommandFailure(
+                    throw CommandError(
                         "left cordoned: \(left.joined(separator: ", ")): name the owner of the cordon with --owner"
                     )
                 }
                 if !states.busy.isEmpty {
-                    throw CommandFailure(
+                    throw CommandError(
                         "left cordoned, as a step still works there: \(states.busy.joined(separator: ", "))"
                     )
                 }
                 let closed = states.closed
                 if !closed.isEmpty {
-                    throw CommandFailure(
+                    throw CommandError(
                         "no ordinary pod can run on \(closed.joined(separator: ", ")): the out-of-service taint is still there"
                     )
                 }

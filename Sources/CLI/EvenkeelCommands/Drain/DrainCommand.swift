@@ -41,7 +41,7 @@ struct DrainCommand: AsyncParsableCommand {
 
     @OptionGroup var options: DrainOptions
 
-    @OptionGroup(title: "Powered-off node") var off: OffOptions
+    @OptionGroup(title: "Powered-off node") var off: PoweredOffOptions
 
     @Flag(help: "Delete the Node object at the end, if the powered-off machine will not return.")
     var deleteNode = false
@@ -63,7 +63,7 @@ struct DrainCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func validate() throws {
         if deleteNode, !off.isAsked {
@@ -78,15 +78,15 @@ struct DrainCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let settings = try site.settings()
             if snapshot.cluster.isEmpty {
                 let given = options.allowed.flags.systemOptions + off.systemOptions + site.systemOptions
                 try site.requireEffect(of: given, settings)
             }
             if off.isAsked { return try await drainOff(settings) }
-            let policy = try options.policy(over: settings.policy, file: site.file, at: SystemTime().now)
-            let drain = HandDrain(of: node, policy, settings.timeouts, limit: options.timeout)
+            let policy = try options.policy(over: settings.policy, file: site.file, at: MonotonicWallClock().now)
+            let drain = ManualDrain(of: node, policy, settings.timeouts, limit: options.timeout)
             if dryRun {
                 let forecast = try drain.forecast(on: try await snapshot.read(settings, at: site).cluster)
                 try Console.result(forecast, as: output, text: forecast.text)
@@ -98,7 +98,7 @@ struct DrainCommand: AsyncParsableCommand {
             }
             switch outcome {
             case .drained(let result):
-                let back = ShellWords.command(["uncordon", node] + site.words)
+                let back = ShellCommandText.command(["uncordon", node] + site.words)
                 try Console.result(result, as: output, text: result.text(back))
             case .blocked(let forecast):
                 try Console.result(forecast, as: output, text: forecast.text)
@@ -108,9 +108,9 @@ struct DrainCommand: AsyncParsableCommand {
     }
 
     /// A node whose machine is off.
-    private func drainOff(_ settings: SiteSettings) async throws {
-        let access = try SSHAccess(settings, site)
-        let drain = OffDrain(of: node, off.claim, deletesNode: deleteNode, access)
+    private func drainOff(_ settings: Settings) async throws {
+        let access = try SSHAccessResolver(settings, site)
+        let drain = ManualPoweredOffDrain(of: node, off.claim, deletesNode: deleteNode, access)
         try await site.withBackend(settings) { backend in
             if dryRun { return Console.result(try await drain.forecast(on: backend)) }
             let limit = options.timeout ?? settings.timeouts.drain

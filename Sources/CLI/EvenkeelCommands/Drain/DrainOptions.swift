@@ -12,10 +12,10 @@ struct DrainOptions: ParsableArguments {
     )
     var timeout: Duration?
 
-    @OptionGroup var allowed: PolicyOptions<DrainFlags>
+    @OptionGroup var allowed: PolicyOptions<DrainFlagScope>
 
     /// Limits on how many nodes are out together are a campaign's: who drains a node by name has chosen.
-    func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> Policy {
+    func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> MaintenancePolicy {
         var policy = try allowed.policy(over: settings, file: file, at: now)
         policy.maxOut = .percent(100)
         policy.perZone = nil
@@ -29,7 +29,7 @@ struct DrainOptions: ParsableArguments {
 
     @Sendable private static func duration(_ text: String) throws -> Duration {
         guard let duration = DurationText.parse(Substring(text)), duration > .zero else {
-            throw BadValue("write it as 90s, 10m or 1h30m, up to 8760h")
+            throw InvalidOptionValueError("write it as 90s, 10m or 1h30m, up to 8760h")
         }
         return duration
     }

@@ -19,9 +19,9 @@ struct ExecCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup var hosts: HostOptions
+    @OptionGroup var hosts: HostSelectionOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     @Option(
         help: "A file that the command reads on each machine; - for standard input. By default it reads nothing.",
@@ -36,9 +36,9 @@ struct ExecCommand: AsyncParsableCommand {
     var command: [String] = []
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             guard !command.isEmpty else {
-                throw CommandFailure(
+                throw CommandError(
                     "there is no command: give it after --, as in `evenkeel exec -- uname -r`",
                     code: .usage
                 )
@@ -49,31 +49,31 @@ struct ExecCommand: AsyncParsableCommand {
             let text = command.joined(separator: " ")
             let isText = output == .text
             let outcomes = try await fleet.eachWatched { machine in
-                if isText { Self.show(CommandOutcome(machine)) }
+                if isText { Self.show(NodeCommandResult(machine)) }
             } _: { shell, target in
                 try await shell.run(text, standardInput: input, on: target, timeout: fleet.timeout)
             }
-            let lines = outcomes.map(CommandOutcome.init)
+            let lines = outcomes.map(NodeCommandResult.init)
             if !isText { Console.result(try Console.json(lines)) }
             try outcomes.requireUninterrupted("a command that has begun may continue there")
             let failed = lines.filter { !$0.succeeded }.count
-            if failed > 0 { throw CommandFailure("\(failed) of \(lines.count) failed") }
+            if failed > 0 { throw CommandError("\(failed) of \(lines.count) failed") }
         }
     }
 
     private func input() throws -> [UInt8] {
         guard let stdin else { return [] }
         if stdin == "-", hosts.hostsFile == "-" {
-            throw CommandFailure("--stdin - and --hosts-file -: only one of them can read standard input", code: .usage)
+            throw CommandError("--stdin - and --hosts-file -: only one of them can read standard input", code: .usage)
         }
-        guard let data = try GivenFile.contents(of: stdin, takesInput: true, limit: GivenFile.largeLimit) else {
-            throw CommandFailure("\(stdin): cannot be read: give --stdin a file, or -")
+        guard let data = try UserInputFile.contents(of: stdin, takesInput: true, limit: UserInputFile.largeLimit) else {
+            throw CommandError("\(stdin): cannot be read: give --stdin a file, or -")
         }
         return Array(data)
     }
 
     /// Each line of output behind its node's name.
-    private static func show(_ line: CommandOutcome) {
+    private static func show(_ line: NodeCommandResult) {
         for text in (line.standardOutput ?? "").split(whereSeparator: \.isNewline) {
             Console.result("\(line.node): \(text)")
         }

@@ -12,15 +12,15 @@ struct FactsCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup var hosts: HostOptions
+    @OptionGroup var hosts: HostSelectionOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     @Option(help: "text or json.")
     var output: OutputFormat = .text
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let fleet = try await hosts.fleet(site)
             let outcomes = try await fleet.eachWatched { shell, target in
                 try await shell.facts(of: target, timeout: fleet.timeout)
@@ -29,7 +29,7 @@ struct FactsCommand: AsyncParsableCommand {
             switch output {
             case .json: Console.result(try Console.json(lines))
             case .text where lines.contains { $0.facts != nil }:
-                Console.result(FactsText(lines, now: SystemTime().now).text)
+                Console.result(MachineFactsTable(lines, now: MonotonicWallClock().now).text)
             case .text: break
             }
             for line in lines {
@@ -37,7 +37,7 @@ struct FactsCommand: AsyncParsableCommand {
             }
             try outcomes.requireUninterrupted("nothing was changed")
             let failed = lines.filter { $0.facts == nil }.count
-            if failed > 0 { throw CommandFailure("\(failed) of \(lines.count) failed") }
+            if failed > 0 { throw CommandError("\(failed) of \(lines.count) failed") }
         }
     }
 }

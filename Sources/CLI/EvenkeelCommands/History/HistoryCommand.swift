@@ -28,20 +28,22 @@ struct HistoryListCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup var records: RecordOptions
+    @OptionGroup var records: JournalLocationOptions
 
     @Option(help: "text or json.")
     var output: OutputFormat = .text
 
     func run() async throws {
-        try await Failures.reporting {
-            var stories: [RunStory] = []
-            for journal in try records.place.journals() { stories += try await RunStory.all(in: journal) }
+        try await CommandErrorHandler.reporting {
+            var stories: [RunHistory] = []
+            for journal in try records.place.journals() { stories += try await RunHistory.all(in: journal) }
             let list = RunList(stories)
             switch output {
             case .json: Console.result(try Console.json(list.entries))
             case .text:
-                var style = ScreenStyle.ofTerminal(since: stories.map(\.record.startedAt).min() ?? SystemTime().now)
+                var style = TextLayoutOptions.ofTerminal(
+                    since: stories.map(\.record.startedAt).min() ?? MonotonicWallClock().now
+                )
                 // A file has room for every column.
                 if Console.screenHeight == nil { style.width = 200 }
                 Console.screen(list.text(style))

@@ -27,13 +27,13 @@ struct HistoryExportCommand: AsyncParsableCommand {
     var clusterName: String?
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let file = try StateFolder.existing(state: state, cluster: clusterName)
             let journal =
                 FileManager.default.fileExists(atPath: file) ? try SQLiteJournal.openForReading(path: file) : nil
-            let seen = try ObservationFile.openForReading(path: ObservationFile.path(beside: file))
+            let seen = try ObservationDatabase.openForReading(path: ObservationDatabase.path(beside: file))
             if journal == nil, seen == nil {
-                throw CommandFailure("nothing is recorded beside \(file): name another folder with --state-dir")
+                throw CommandError("nothing is recorded beside \(file): name another folder with --state-dir")
             }
             let counts = try await HistoryTransfer.export(
                 journal: journal,

@@ -30,19 +30,20 @@ struct HistoryImportCommand: AsyncParsableCommand {
     var output: OutputFormat = .text
 
     func run() async throws {
-        try await Failures.reporting {
-            guard let data = try GivenFile.contents(of: file, takesInput: true, limit: GivenFile.largeLimit) else {
-                throw CommandFailure("\(file): there is no such file: name one that `evenkeel history export` wrote")
+        try await CommandErrorHandler.reporting {
+            guard let data = try UserInputFile.contents(of: file, takesInput: true, limit: UserInputFile.largeLimit)
+            else {
+                throw CommandError("\(file): there is no such file: name one that `evenkeel history export` wrote")
             }
             let path = try StateFolder.file(state: state, cluster: ClusterName(""))
             var cluster: String?
-            let text = try PackedFile.unpacked(data)
+            let text = try OptionalGzip.unpacked(data)
             // Texts in it may have the other line ends of Unicode.
             let lines = String(decoding: text, as: UTF8.self).split { $0 == "\n" || $0 == "\r\n" }.lazy.map(String.init)
             let counts = try await HistoryTransfer.import(
                 lines,
                 journal: SQLiteJournal.open(path: path),
-                observations: ObservationFile.open(path: ObservationFile.path(beside: path)),
+                observations: ObservationDatabase.open(path: ObservationDatabase.path(beside: path)),
                 check: { identity in
                     try StateFolder.requireIdentity(identity, of: state)
                     if let identity { cluster = identity }

@@ -19,7 +19,7 @@ struct HistoryShowCommand: AsyncParsableCommand {
     @Argument(help: "A node name or a run ID.")
     var subject: String
 
-    @OptionGroup var records: RecordOptions
+    @OptionGroup var records: JournalLocationOptions
 
     @Option(name: .customLong("run"), help: "For a node: show only this run.")
     var runID: String?
@@ -28,22 +28,24 @@ struct HistoryShowCommand: AsyncParsableCommand {
     var output: OutputFormat = .text
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let journals = try records.place.journals()
-            var stories: [RunStory] = []
-            for journal in journals { stories += try await RunStory.all(in: journal) }
+            var stories: [RunHistory] = []
+            for journal in journals { stories += try await RunHistory.all(in: journal) }
             let isRun = stories.contains { $0.record.id == subject }
             let chapters = stories.sorted { $0.record.startedAt < $1.record.startedAt }.filter { story in
                 if isRun { return story.record.id == subject }
                 return (runID == nil || story.record.id == runID) && story.rollout.nodes[subject] != nil
-            }.map { RunChapter($0, of: isRun ? nil : subject) }
+            }.map { RunEventLog($0, of: isRun ? nil : subject) }
             if chapters.isEmpty {
-                throw CommandFailure("\(journals[0].file): knows no run and no node \(subject): see `evenkeel history`")
+                throw CommandError("\(journals[0].file): knows no run and no node \(subject): see `evenkeel history`")
             }
             switch output {
             case .json: Console.result(try Console.json(chapters))
             case .text:
-                let clock = LocalClock.system(from: stories.map(\.record.startedAt).min() ?? SystemTime().now)
+                let clock = ZonedTimeFormatter.system(
+                    from: stories.map(\.record.startedAt).min() ?? MonotonicWallClock().now
+                )
                 Console.result(chapters.map { $0.text(clock) }.joined(separator: "\n\n"))
             }
         }

@@ -11,7 +11,7 @@ struct RunList {
         var startedAt: String
         var startedBy: String
         var plan: String
-        var state: RunStory.State
+        var state: RunHistory.State
         var reason: String?
         var nodesDone: Int
         var nodesTotal: Int
@@ -22,12 +22,12 @@ struct RunList {
 
     let entries: [Entry]
 
-    init(_ stories: [RunStory]) {
+    init(_ stories: [RunHistory]) {
         entries = stories.sorted { $0.record.startedAt > $1.record.startedAt }.map(Self.entry)
     }
 
-    private static func entry(_ story: RunStory) -> Entry {
-        let report = StatusReport(story)
+    private static func entry(_ story: RunHistory) -> Entry {
+        let report = RunStatusReport(story)
         return Entry(
             run: report.run,
             cluster: report.cluster,
@@ -44,14 +44,14 @@ struct RunList {
     }
 
     /// Who gave the run up.
-    private static func abort(of story: RunStory) -> String? {
+    private static func abort(of story: RunHistory) -> String? {
         story.events.reversed().lazy.compactMap {
             if case .aborting(let who) = $0.event { "aborted by \(who)" } else { nil }
         }.first
     }
 
     /// A line for each.
-    func text(_ style: ScreenStyle) -> String {
+    func text(_ style: TextLayoutOptions) -> String {
         if entries.isEmpty { return "no runs" }
         var table = TextTable([
             .left("BEGUN"), .left("WHAT"), .left("STATE"), .right("NODES"), .left("BY", isExtra: true),

@@ -28,23 +28,23 @@ struct InitCommand: AsyncParsableCommand {
     )
     var output = "evenkeel.yaml"
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             if FileManager.default.fileExists(atPath: output) {
-                throw CommandFailure(
+                throw CommandError(
                     "\(output): is there already, and stays as it is: rename it, or name another file with --file",
                     code: .usage
                 )
             }
             let settings = try site.settings()
-            let patience = Patience.ofTerminal(SystemTime())
+            let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
             let (cluster, name, system) = try await patience.during("reading the cluster") { [self] in
                 try await site.withBackend(settings) { (try await $0.snapshot(), $0.clusterName, $0.system) }
             }
             let login = try await login(to: cluster.nodes, settings)
-            var draft = SettingsDraft(
+            var draft = InitialSettingsFile(
                 name: settings.cluster ?? name,
                 nodeZones: Set(cluster.nodes.compactMap(\.zone)).sorted(),
                 timeZone: TimeZone.current.identifier
@@ -58,7 +58,7 @@ struct InitCommand: AsyncParsableCommand {
     }
 
     /// What was found, and the command that comes next.
-    private func summary(of cluster: Cluster, _ system: String, _ login: FoundLogin) -> String {
+    private func summary(of cluster: Cluster, _ system: String, _ login: SSHLoginTestResult) -> String {
         let version = cluster.serverVersion.map { " \($0)" } ?? ""
         var lines = ["\(system)\(version), \(cluster.nodes.count.counted("node")). Settings are in \(output)."]
         let reached = login.nodes - login.problems.count
@@ -69,31 +69,31 @@ struct InitCommand: AsyncParsableCommand {
             lines += login.problems.prefix(5).map { "  \($0.node): \($0.reason)" }
             if login.problems.count > 5 { lines.append("  and \(login.problems.count - 5) more nodes") }
         }
-        let config = output == "evenkeel.yaml" ? "" : " --config \(ShellWords.quoted(output))"
+        let config = output == "evenkeel.yaml" ? "" : " --config \(ShellCommandText.quoted(output))"
         let next = system == "Kubernetes" ? "evenkeel doctor --ssh\(config)" : "evenkeel plan maintenance\(config)"
         return (lines + ["", "Next:  \(next)"]).joined(separator: "\n")
     }
 
     private func write(_ text: String) throws {
         do { try Data(text.utf8).write(to: URL(fileURLWithPath: output), options: .withoutOverwriting) } catch {
-            throw CommandFailure("\(output): cannot be written: \(error.localizedDescription): name another file")
+            throw CommandError("\(output): cannot be written: \(error.localizedDescription): name another file")
         }
     }
 
     /// By the way that was asked for, or else by the first that opens most nodes.
-    private func login(to nodes: [Node], _ settings: SiteSettings) async throws -> FoundLogin {
-        let first = try await FoundLogin.attempt(
+    private func login(to nodes: [Node], _ settings: Settings) async throws -> SSHLoginTestResult {
+        let first = try await SSHLoginTestResult.attempt(
             nodes,
-            try SSHAccess(settings, site),
+            try SSHAccessResolver(settings, site),
             user: site.user,
             become: settings.ssh.become
         )
         guard site.user == nil, first.problems.count == nodes.count, !nodes.isEmpty else { return first }
         var other = site
         other.user = "root"
-        let second = try await FoundLogin.attempt(
+        let second = try await SSHLoginTestResult.attempt(
             nodes,
-            try SSHAccess(settings, other),
+            try SSHAccessResolver(settings, other),
             user: other.user,
             become: settings.ssh.become
         )

@@ -1,13 +1,13 @@
 import BackendAPI
 import Support
 
-extension Backend {
+extension ClusterBackend {
     /// Does `body` with the cluster's lease held, so that no campaign is at work meanwhile.
     func withLock<Value>(for purpose: String, _ body: () async throws -> Value) async throws -> Value {
         let holder = ClusterLock.holder(for: purpose)
         if case .heldBy(let other, let renewed) = try await acquireLease(holder: holder, duration: .seconds(30)) {
             let when = renewed.map { ", renewed at \($0)" } ?? ""
-            throw Objection(
+            throw UserError(
                 "the cluster is taken by \(other)\(when): wait until it ends, or see `evenkeel lock --help`"
             )
         }
@@ -25,6 +25,6 @@ extension Backend {
 extension ClusterLock {
     /// Under which name this process holds the lease.
     static func holder(for purpose: String) -> String {
-        "\(purpose)-by-\(Operator.name)-\(Operator.process)"
+        "\(purpose)-by-\(CurrentUser.name)-\(CurrentUser.process)"
     }
 }

@@ -12,11 +12,11 @@ struct LockCommand: AsyncParsableCommand {
               evenkeel lock show
               evenkeel lock break --holder run-20261125101500-a1b2c3
             """,
-        subcommands: [LockShow.self, LockBreak.self]
+        subcommands: [LockShowCommand.self, LockBreakCommand.self]
     )
 }
 
-struct LockShow: AsyncParsableCommand {
+struct LockShowCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "show",
         abstract: "Shows which run holds the lock, since when, and until when.",
@@ -30,18 +30,18 @@ struct LockShow: AsyncParsableCommand {
     @Option(help: "text or json.")
     var output: OutputFormat = .text
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let lock = try await site.withBackend(try site.settings()) { try await $0.lock() }
-            let state = LockState(lock)
+            let state = ClusterLockStatus(lock)
             try Console.result(state, as: output, text: state.text)
         }
     }
 }
 
-struct LockBreak: AsyncParsableCommand {
+struct LockBreakCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "break",
         abstract: "Breaks the lock of a run, which then stops before its next write.",
@@ -58,15 +58,15 @@ struct LockBreak: AsyncParsableCommand {
     @Option(help: "The holder, as `evenkeel lock show` prints it. Nothing is done if the holder has changed.")
     var holder: String
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let other = try await site.withBackend(try site.settings()) {
                 try await $0.breakLock(ofWhoIsCalled: holder)
             }
             if let other {
-                throw CommandFailure("the cluster is taken by \(other), not by \(holder): nothing was done")
+                throw CommandError("the cluster is taken by \(other), not by \(holder): nothing was done")
             }
             Console.result("the lock is free now: \(holder) stops at its next write")
         }

@@ -42,91 +42,96 @@ struct MaintainCommand: AsyncParsableCommand {
     )
     var metricsListen: String?
 
-    @OptionGroup var service: ServiceOptions
+    @OptionGroup var service: UnattendedCommandOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     /// The time between two messages to the hooks for `heartbeat`.
     private static let heartbeatInterval: Duration = .seconds(300)
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let settings = try site.settings()
             if settings.maintenance.isEmpty, settings.deadMachines == nil {
-                throw CommandFailure(
+                throw CommandError(
                     "\(site.file): `maintenance` is missing: say what is to be done, and when",
                     code: .usage
                 )
             }
-            _ = try settings.schedule(settings.maintenance, of: site.file, from: WallClock().now)
+            _ = try settings.schedule(settings.maintenance, of: site.file, from: SystemWallClock().now)
             let server = try metricsListen.map(MetricsServer.init)
             let (tool, files) = try await tool(settings)
-            if tool.hooks(for: HookSettings.Moment.blocked.rawValue).isEmpty {
+            if tool.hooks(for: HookSettings.Trigger.blocked.rawValue).isEmpty {
                 tool.log("no hook listens for `blocked`, so only this log and `evenkeel status` will tell of a failure")
             }
-            let health = MaintenanceMetrics(files) { WallClock().now }
+            let health = MaintenanceMetricsEndpoint(files) { SystemWallClock().now }
             if once { return try await untilSignalled([{ try await lookOnce(with: tool) }]) }
             let listener = try await server?.listen()
             var works: [@Sendable () async throws -> Void] = [
                 { try await maintain(with: tool) }, { try await sendHeartbeats(through: tool, health) },
             ]
-            works.append(DeadMachineWatch(site, tool.program, tool.site).watch)
+            works.append(DeadMachineMonitor(site, tool.program, tool.site).watch)
             if let listener { works.append { try await health.serve(listener) } }
             try await untilSignalled(works)
         }
     }
 
     /// A cluster that is away at the start is no reason to end: the hooks must hear of that.
-    private func tool(_ settings: SiteSettings) async throws -> (ProgramMaintenance, MaintenanceFiles) {
+    private func tool(
+        _ settings: Settings
+    ) async throws -> (SubprocessMaintenanceActions, ScheduledMaintenanceStateFiles) {
         let name: ClusterName
         do { name = try await site.withBackend(settings) { await ClusterName(of: $0, settings) } } catch {
             Console.note("evenkeel: \(error)")
             name = ClusterName(site.localClusterName(settings) ?? "cluster")
         }
-        let live = LiveMaintenanceSite(site, settings, cluster: name, state: try service.runs(on: name))
-        let tool = ProgramMaintenance(try service.program(on: name, at: site), live) { [file = site.file] in
+        let live = LiveScheduledMaintenanceContext(site, settings, cluster: name, state: try service.runs(on: name))
+        let tool = SubprocessMaintenanceActions(try service.program(on: name, at: site), live) { [file = site.file] in
             let settings = try live.settings()
-            return try settings.schedule(settings.maintenance, of: file, from: WallClock().now)
+            return try settings.schedule(settings.maintenance, of: file, from: SystemWallClock().now)
         }
         return (tool, live.files)
     }
 
-    private func lookOnce(with tool: ProgramMaintenance) async throws {
-        try await DeadMachineWatch(site, tool.program, tool.site).look(once: true)
-        var maintenance = StandingMaintenance(tool, time: WallClock())
+    private func lookOnce(with tool: SubprocessMaintenanceActions) async throws {
+        try await DeadMachineMonitor(site, tool.program, tool.site).look(once: true)
+        var maintenance = MaintenanceScheduler(tool, time: SystemWallClock())
         _ = try await maintenance.look()
         await sendHeartbeat(through: tool)
-        if let failure = maintenance.failure { throw CommandFailure(failure) }
+        if let failure = maintenance.failure { throw CommandError(failure) }
     }
 
-    private func maintain(with tool: ProgramMaintenance) async throws {
-        var maintenance = StandingMaintenance(tool, time: WallClock())
+    private func maintain(with tool: SubprocessMaintenanceActions) async throws {
+        var maintenance = MaintenanceScheduler(tool, time: SystemWallClock())
         var told: Instant?
         while true {
             let next = try await maintenance.look()
             if let opening = maintenance.nextOpening, opening != told {
                 told = opening
                 tool.log(
-                    "the next window opens at \(LocalClock.system(from: opening).moment(opening, now: WallClock().now))"
+                    "the next window opens at \(ZonedTimeFormatter.system(from: opening).moment(opening, now: SystemWallClock().now))"
                 )
             }
             // A pause must reach the cluster's record before this pod ends, so it is looked for every second.
-            let end = SystemTime().now + min(next.since(WallClock().now), StandingMaintenance.interval)
+            let end = MonotonicWallClock().now + min(next.since(SystemWallClock().now), MaintenanceScheduler.interval)
             let known = tool.pauseRequest
-            while SystemTime().now < end, tool.pauseRequest == known {
-                try await SystemTime().sleep(until: min(end, SystemTime().now + .seconds(1)))
+            while MonotonicWallClock().now < end, tool.pauseRequest == known {
+                try await MonotonicWallClock().sleep(until: min(end, MonotonicWallClock().now + .seconds(1)))
             }
         }
     }
 
-    private func sendHeartbeats(through tool: ProgramMaintenance, _ health: MaintenanceMetrics) async throws {
+    private func sendHeartbeats(
+        through tool: SubprocessMaintenanceActions,
+        _ health: MaintenanceMetricsEndpoint
+    ) async throws {
         while true {
             if health.isAlive { await sendHeartbeat(through: tool) }
-            try await SystemTime().sleep(until: SystemTime().now + Self.heartbeatInterval)
+            try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + Self.heartbeatInterval)
         }
     }
 
-    private func sendHeartbeat(through tool: ProgramMaintenance) async {
-        await tool.sendHeartbeat(of: "evenkeel maintain", at: WallClock().now)
+    private func sendHeartbeat(through tool: SubprocessMaintenanceActions) async {
+        await tool.sendHeartbeat(of: "evenkeel maintain", at: SystemWallClock().now)
     }
 }

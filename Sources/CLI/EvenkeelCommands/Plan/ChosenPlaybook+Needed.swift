@@ -6,7 +6,7 @@ import Planning
 import Rollout
 
 /// What the nodes have answered to a playbook's `needed`.
-struct NeededAnswers: Sendable {
+struct NodeUpToDateCheckResults: Sendable {
     /// The nodes on which nothing is to be done.
     var idle: [String] = []
     /// A finding for each node that has said neither yes nor no.
@@ -21,13 +21,13 @@ extension ChosenPlaybook {
     ///
     /// - Parameter script: the playbook's `needed`.
     func askNeeded(
-        of campaign: Campaign,
+        of campaign: PlanRequest,
         needed script: String,
         in cluster: Cluster,
-        _ access: SSHAccess,
+        _ access: SSHAccessResolver,
         become: SSHSettings.Become,
         sudoPassword: String?
-    ) async throws -> NeededAnswers {
+    ) async throws -> NodeUpToDateCheckResults {
         let nodes = cluster.nodes.filter(campaign.includes)
         var fleet = try await access.fleet(nodes)
         fleet.options.usesSudo = become == .sudo
@@ -37,7 +37,7 @@ extension ChosenPlaybook {
         let first = nodes.first { servers.contains($0.name) }?.name
         let variables = Dictionary(
             uniqueKeysWithValues: nodes.map { node in
-                let role = PlaybookRole(of: node.name, first: first, isServer: servers.contains(node.name))
+                let role = PlaybookNodeRole(of: node.name, first: first, isServer: servers.contains(node.name))
                 return (node.name, self.variables(for: node, as: role, target: campaign.installedVersion))
             }
         )
@@ -50,7 +50,7 @@ extension ChosenPlaybook {
             )
         }
         try answers.requireUninterrupted("nothing is planned")
-        var result = NeededAnswers()
+        var result = NodeUpToDateCheckResults()
         var failures: [(node: String, reason: String)] = []
         for (target, outcome) in answers {
             switch outcome {

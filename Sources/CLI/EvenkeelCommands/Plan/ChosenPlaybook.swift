@@ -18,7 +18,7 @@ struct ChosenPlaybook: Sendable {
         playbook = source.playbook
         let folder = FileManager.default.currentDirectoryPath
         let place = URL(fileURLWithPath: file).deletingLastPathComponent().path
-        let given = playbook.locating(try InputValues.read(inputs), beside: place)
+        let given = playbook.locating(try PlaybookInputParser.read(inputs), beside: place)
         try playbook.refuseSecrets(in: given)
         var open = playbook
         open.inputs.removeAll(where: \.secret)
@@ -36,13 +36,15 @@ struct ChosenPlaybook: Sendable {
         let used = playbook.inputs.filter { input in
             input.secret && playbook.scriptsOfPlan.contains { $0.contains(input.name) }
         }
-        inputs.merge(try PlannedWork.values(of: used, keptIn: file, ask: PlannedWork.askOnTerminal)) { $1 }
+        inputs.merge(try PlaybookWithInputs.values(of: used, keptIn: file, ask: PlaybookWithInputs.askOnTerminal)) {
+            $1
+        }
     }
 
-    var work: PlannedWork { PlannedWork(playbook: playbook, inputs: inputs) }
+    var work: PlaybookWithInputs { PlaybookWithInputs(playbook: playbook, inputs: inputs) }
 
     /// What its scripts see before there is a run.
-    func variables(for node: Node, as role: PlaybookRole, target: Version?) -> [String: String] {
+    func variables(for node: Node, as role: PlaybookNodeRole, target: Version?) -> [String: String] {
         let environment = PlaybookEnvironment(
             node: node.name,
             role: role,
@@ -64,7 +66,7 @@ struct ChosenPlaybook: Sendable {
             example.patch = version.patch ?? 1
             return "\(version == target ? "--to" : "--through") \("\(example)".dropFirst())"
         }
-        throw Objection(
+        throw UserError(
             "the playbook \(playbook.name) cannot install \(incomplete.joined(separator: ", ")): it needs the patch too: "
                 + "write, for example, \(options.joined(separator: " "))",
             isUsage: true
@@ -74,7 +76,7 @@ struct ChosenPlaybook: Sendable {
     /// The only nodes that it may run on; nil for any.
     func nodes(in cluster: Cluster) throws -> [String]? {
         if let unknown = playbook.unknownNodes(in: cluster.nodes.map(\.name)).first {
-            throw Objection("\(unknown)")
+            throw UserError("\(unknown)")
         }
         return playbook.nodes?.map(\.name)
     }
@@ -107,7 +109,7 @@ extension AttachedPlaybook {
             let type = tryOrLog({ try FileManager.default.attributesOfItem(atPath: path)[.type] as? FileAttributeType }
             ),
             type == .typeRegular, let data = FileManager.default.contents(atPath: path),
-            tryOrLog({ try PlaybookFile(file: path, text: WrittenText.decode(data, of: path)) })?.text != text
+            tryOrLog({ try PlaybookFile(file: path, text: TextFileDecoder.decode(data, of: path)) })?.text != text
         else { return nil }
         let way = wayOut.map { "end this run with `\($0)`, then plan again" } ?? "plan again"
         return "\(file) has changed since the plan was made: this run uses the playbook in its plan; "

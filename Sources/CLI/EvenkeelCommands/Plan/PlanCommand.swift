@@ -18,7 +18,9 @@ struct PlanCommand: AsyncParsableCommand {
               evenkeel plan upgrade --to 1.36.2 --snapshot snapshot.json
               evenkeel plan replace worker-7 --with worker-21
             """,
-        subcommands: [PlanUpgrade.self, PlanService.self, PlanReplace.self, PlanShow.self]
+        subcommands: [
+            PlanUpgradeCommand.self, PlanMaintenance.self, PlanNodeReplacementCommand.self, PlanShowCommand.self,
+        ]
     )
 }
 
@@ -53,7 +55,7 @@ struct UpgradeOptions: ParsableArguments {
     var trial = false
 }
 
-struct PlanUpgrade: PlanningCommand {
+struct PlanUpgradeCommand: PlanCreatingSubcommand {
     static let configuration = CommandConfiguration(
         commandName: "upgrade",
         abstract: "Plans a Kubernetes upgrade of all nodes, control plane first.",
@@ -77,26 +79,26 @@ struct PlanUpgrade: PlanningCommand {
 
     @OptionGroup(title: "Plan") var options: PlanOptions
 
-    @OptionGroup(title: "Nodes") var selection: SelectionOptions
+    @OptionGroup(title: "Nodes") var selection: NodeSelectionOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlags>
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlagScope>
 
-    @OptionGroup(title: "Output") var detail: PlanDetailOptions
+    @OptionGroup(title: "Output") var detail: PlanOutputOptions
 
-    @OptionGroup(title: "Skip nodes that are up to date") var need: NeedOptions
+    @OptionGroup(title: "Skip nodes that are up to date") var need: SkipUpToDateNodesOptions
 
     @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             guard let version = Version(upgrade.target) else {
-                throw CommandFailure("--to \(upgrade.target): is not a version: write it as 1.36.2", code: .usage)
+                throw CommandError("--to \(upgrade.target): is not a version: write it as 1.36.2", code: .usage)
             }
-            let stops = try UpgradeStops(upgrade.stops, before: version)
+            let stops = try IntermediateVersions(upgrade.stops, before: version)
             if upgrade.trial { return try await planTrial(of: version) }
             try await plan(named: selection.skip.map { ("--skip", $0) }, selection: selection) {
                 var campaign = try selection.campaign(.upgrade(to: version), $0)
@@ -104,7 +106,7 @@ struct PlanUpgrade: PlanningCommand {
                 campaign.skipsMinors = upgrade.skipMinors
                 return campaign
             } refine: {
-                let notes = [stops.note(on: $0, in: $1), UpgradeStops.noteOnWorkers(of: $0, in: $1)]
+                let notes = [stops.note(on: $0, in: $1), IntermediateVersions.noteOnWorkers(of: $0, in: $1)]
                 for note in notes.compactMap(\.self) { Console.note("evenkeel: \(note)") }
             }
         }
@@ -112,20 +114,20 @@ struct PlanUpgrade: PlanningCommand {
 
     private func planTrial(of version: Version) async throws {
         if selection.selector != nil || !selection.skip.isEmpty || !upgrade.stops.isEmpty {
-            throw CommandFailure(
+            throw CommandError(
                 "--trial: takes the whole control plane, and one minor: remove --selector, --skip and --through",
                 code: .usage
             )
         }
         try await plan(
             named: [],
-            { Campaign(purpose: .service, skippedNodes: $0.policy.skip) },
-            refine: { campaign, cluster in try UpgradeTrial(to: version, on: cluster).apply(to: &campaign) }
+            { PlanRequest(purpose: .service, skippedNodes: $0.policy.skip) },
+            refine: { campaign, cluster in try EmulatedVersionUpgrade(to: version, on: cluster).apply(to: &campaign) }
         )
     }
 }
 
-struct PlanService: PlanningCommand {
+struct PlanMaintenance: PlanCreatingSubcommand {
     static let configuration = CommandConfiguration(
         commandName: "maintenance",
         abstract: "Plans to take every node, or a selection, out of service once: for a patch, a reboot, a repair.",
@@ -143,26 +145,26 @@ struct PlanService: PlanningCommand {
 
     @OptionGroup(title: "Plan") var options: PlanOptions
 
-    @OptionGroup(title: "Nodes") var selection: SelectionOptions
+    @OptionGroup(title: "Nodes") var selection: NodeSelectionOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlags>
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlagScope>
 
-    @OptionGroup(title: "Output") var detail: PlanDetailOptions
+    @OptionGroup(title: "Output") var detail: PlanOutputOptions
 
-    @OptionGroup(title: "Skip nodes that are up to date") var need: NeedOptions
+    @OptionGroup(title: "Skip nodes that are up to date") var need: SkipUpToDateNodesOptions
 
     @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     /// `evenkeel maintain` names the nodes that have had their turn. Unlike those of `--skip`, they may be gone by now.
     @Option(help: .hidden)
     var served: [String] = []
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             try await plan(named: selection.skip.map { ("--skip", $0) }, selection: selection) {
                 try selection.campaign(.service, $0)
             } refine: { campaign, cluster in
@@ -181,7 +183,7 @@ struct ReplacementOptions: ParsableArguments {
     var deleteNode = false
 }
 
-struct PlanReplace: PlanningCommand {
+struct PlanNodeReplacementCommand: PlanCreatingSubcommand {
     static let configuration = CommandConfiguration(
         commandName: "replace",
         abstract: "Plans to drain one node for good; a node that is not Ready may be replaced too.",
@@ -202,27 +204,27 @@ struct PlanReplace: PlanningCommand {
 
     @OptionGroup(title: "Plan") var options: PlanOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlags>
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlagScope>
 
-    @OptionGroup(title: "Output") var detail: PlanDetailOptions
+    @OptionGroup(title: "Output") var detail: PlanOutputOptions
 
-    @OptionGroup(title: "Skip nodes that are up to date") var need: NeedOptions
+    @OptionGroup(title: "Skip nodes that are up to date") var need: SkipUpToDateNodesOptions
 
     @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let replacement = replacing.replacement
             if node == replacement {
-                throw CommandFailure("--with \(node): a node cannot take its own place: name another", code: .usage)
+                throw CommandError("--with \(node): a node cannot take its own place: name another", code: .usage)
             }
             let named = [("replace", node)] + (replacement.map { [("--with", $0)] } ?? [])
             try await plan(named: named) { _ in
-                Campaign(purpose: .replace(node: node, with: replacement), deletesNode: replacing.deleteNode)
+                PlanRequest(purpose: .replace(node: node, with: replacement), deletesNode: replacing.deleteNode)
             }
         }
     }

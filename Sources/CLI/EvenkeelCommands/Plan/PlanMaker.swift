@@ -7,7 +7,7 @@ import Support
 /// Makes the plan of a campaign, and proves it.
 struct PlanMaker: Sendable {
     private let cluster: Cluster
-    private let settings: SiteSettings
+    private let settings: Settings
     private let playbook: ChosenPlaybook?
     private let measured: MeasuredDurations
     /// Checks the machines; nil for a plan without SSH.
@@ -18,7 +18,7 @@ struct PlanMaker: Sendable {
     /// - Parameter measured: what earlier runs took.
     init(
         on cluster: Cluster,
-        _ settings: SiteSettings,
+        _ settings: Settings,
         _ playbook: ChosenPlaybook?,
         _ measured: MeasuredDurations
     ) {
@@ -30,15 +30,15 @@ struct PlanMaker: Sendable {
     /// - Parameter runOptions: by which a run reaches the same cluster, as they were typed.
     /// - Throws: ``Ports/Objection`` for a plan that does not pass its own proof, or that the playbook cannot carry out.
     func document(
-        of campaign: Campaign,
-        _ policy: Policy,
+        of campaign: PlanRequest,
+        _ policy: MaintenancePolicy,
         at now: Instant,
         runOptions: [String]
     ) async throws -> PlanDocument {
         var estimates = measured.estimates()
         estimates.drainLimit = settings.timeouts.drain / .seconds(1)
         estimates.overlapsWaves = settings.policy.pace == .eager
-        var planner = CampaignPlanner(
+        var planner = Planner(
             cluster: cluster,
             policy: accepting(ownCordonsIn: campaign, policy, at: now),
             campaign: campaign,
@@ -46,8 +46,8 @@ struct PlanMaker: Sendable {
             createdAt: now,
             estimates: estimates
         )
-        let patience = Patience.ofTerminal(SystemTime())
-        let fit = PlaybookFit(campaign, in: cluster)
+        let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
+        let fit = PlaybookRequirementCheck(campaign, in: cluster)
         let unmet = try playbook.map { try fit.findings(of: $0.playbook) } ?? []
         planner.machineFindings = machineFindings + unmet
         var best = try await patience.during("searching for the best order") { [planner] in planner.plan() }
@@ -77,10 +77,16 @@ struct PlanMaker: Sendable {
     }
 
     /// What a person has cordoned is no obstacle to a plan of theirs. Such a node stays cordoned afterwards.
-    private func accepting(ownCordonsIn campaign: Campaign, _ policy: Policy, at now: Instant) -> Policy {
+    private func accepting(
+        ownCordonsIn campaign: PlanRequest,
+        _ policy: MaintenancePolicy,
+        at now: Instant
+    ) -> MaintenancePolicy {
         var policy = policy
-        let own = cluster.nodes.filter { $0.unschedulable && $0.cordonOwner == Operator.name && campaign.includes($0) }
-        policy.waivers += own.map { .ownCordon(of: $0.name, by: Operator.name, expires: now + Self.ownCordonsHold) }
+        let own = cluster.nodes.filter {
+            $0.unschedulable && $0.cordonOwner == CurrentUser.name && campaign.includes($0)
+        }
+        policy.waivers += own.map { .ownCordon(of: $0.name, by: CurrentUser.name, expires: now + Self.ownCordonsHold) }
         return policy
     }
 

@@ -7,7 +7,7 @@ import Reporting
 import Support
 
 /// Which nodes take part.
-struct SelectionOptions: ParsableArguments {
+struct NodeSelectionOptions: ParsableArguments {
     @Option(help: "Only nodes with these labels, as for kubectl.")
     var selector: String?
 
@@ -17,7 +17,7 @@ struct SelectionOptions: ParsableArguments {
     func labelSelector() throws -> LabelSelector {
         guard let selector else { return LabelSelector() }
         guard let parsed = LabelSelector(text: selector) else {
-            throw CommandFailure(
+            throw CommandError(
                 "--selector \(selector): is not a label selector: write it as pool=gpu,!spot",
                 code: .usage
             )
@@ -28,13 +28,13 @@ struct SelectionOptions: ParsableArguments {
     /// Says so if no node has such labels.
     func check(against cluster: Cluster) throws {
         guard let selector else { return }
-        let check = SelectorCheck(text: selector, selector: try labelSelector(), cluster: cluster)
+        let check = NodeSelectorCheck(text: selector, selector: try labelSelector(), cluster: cluster)
         if let note = check.note { Console.note("evenkeel: \(note)") }
     }
 
     /// The campaign over the selection.
-    func campaign(_ purpose: Campaign.Purpose, _ settings: SiteSettings) throws -> Campaign {
-        Campaign(
+    func campaign(_ purpose: PlanRequest.PlanKind, _ settings: Settings) throws -> PlanRequest {
+        PlanRequest(
             purpose: purpose,
             selector: try labelSelector(),
             skippedNodes: Array(Set(settings.policy.skip + skip)).sorted()
@@ -79,17 +79,17 @@ struct PlanOptions: ParsableArguments {
 }
 
 /// A command that plans. Its groups of options stand side by side, as a debug build checks a group again for each around it.
-protocol PlanningCommand: AsyncParsableCommand, Sendable {
+protocol PlanCreatingSubcommand: AsyncParsableCommand, Sendable {
     var options: PlanOptions { get }
-    var detail: PlanDetailOptions { get }
-    var need: NeedOptions { get }
+    var detail: PlanOutputOptions { get }
+    var need: SkipUpToDateNodesOptions { get }
     var sudo: SudoOptions { get }
-    var policy: PolicyOptions<PlanFlags> { get }
+    var policy: PolicyOptions<PlanFlagScope> { get }
     var snapshot: SnapshotOptions { get }
-    var site: SiteOptions { get }
+    var site: ClusterOptions { get }
 }
 
-extension PlanningCommand {
+extension PlanCreatingSubcommand {
     /// The way from the options to a proven plan.
     ///
     /// - Parameters:
@@ -97,12 +97,12 @@ extension PlanningCommand {
     ///   - refine: what is still to be said once the cluster is known.
     func plan(
         named: [(option: String, node: String)],
-        selection: SelectionOptions? = nil,
-        _ campaign: (SiteSettings) throws -> Campaign,
-        refine: (inout Campaign, Cluster) throws -> Void = { _, _ in }
+        selection: NodeSelectionOptions? = nil,
+        _ campaign: (Settings) throws -> PlanRequest,
+        refine: (inout PlanRequest, Cluster) throws -> Void = { _, _ in }
     ) async throws {
         let settings = try site.settings()
-        let now = SystemTime().now
+        let now = MonotonicWallClock().now
         var chosen = try options.playbook.map { try ChosenPlaybook(file: $0, inputs: options.inputs) }
         if options.ssh || need.onlyNeeded { try chosen?.readSecrets(from: settings.secrets) }
         var campaign = try campaign(settings)
@@ -112,7 +112,7 @@ extension PlanningCommand {
         }
         let policy = try policy.policy(over: settings.policy, file: site.file, at: now)
         let isUpgrade = campaign.targetVersion != nil
-        let patience = Patience.ofTerminal(SystemTime())
+        let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
         var (cluster, name) = try await patience.during("reading the cluster") { [self] in
             try await snapshot.read(settings, at: site, forUpgrade: isUpgrade)
         }
@@ -120,7 +120,7 @@ extension PlanningCommand {
         for note in settings.notesOnObjectives(in: cluster, file: site.config) { Console.note("evenkeel: \(note)") }
         try selection?.check(against: cluster)
         for (option, node) in named + (options.explain.map { [("--explain", $0)] } ?? []) {
-            try NodeNames.check(node, given: option, in: cluster)
+            try NodeNameValidator.check(node, given: option, in: cluster)
         }
         campaign.nodeNames = try chosen?.nodes(in: cluster)
         try refine(&campaign, cluster)
@@ -131,11 +131,12 @@ extension PlanningCommand {
             Console.note("evenkeel: nothing is to be done on \(needed.idle.joined(separator: ", ")): skipped")
             campaign.skippedNodes = Set(campaign.skippedNodes + needed.idle).sorted()
         }
-        let measured = await PlanHistory(state: options.state, cluster: name, playbook: chosen?.attached).measured()
+        let measured = await PastDurationLoader(state: options.state, cluster: name, playbook: chosen?.attached)
+            .measured()
         var maker = PlanMaker(on: cluster, settings, chosen, measured)
         maker.machineFindings = needed.unknown
         if options.ssh {
-            let access = try SSHAccess(settings, site)
+            let access = try SSHAccessResolver(settings, site)
             maker.preflight = PlanPreflight(
                 access,
                 become: settings.ssh.become,
@@ -154,11 +155,11 @@ extension PlanningCommand {
     /// How the kubelets and the control plane are set up. A machine that cannot be reached is named.
     private func machineEvidence(
         of cluster: Cluster,
-        _ campaign: Campaign,
-        _ settings: SiteSettings
-    ) async throws -> UpgradeEvidence {
-        let fleet = try await SSHAccess(settings, site).fleet(cluster.nodes.filter(campaign.includes))
-        return try await MachineEvidence.read(fleet).evidence
+        _ campaign: PlanRequest,
+        _ settings: Settings
+    ) async throws -> PreUpgradeClusterFacts {
+        let fleet = try await SSHAccessResolver(settings, site).fleet(cluster.nodes.filter(campaign.includes))
+        return try await PreUpgradeNodeConfigs.read(fleet).evidence
     }
 
     /// Those that the run needs as well.
@@ -171,23 +172,24 @@ extension PlanningCommand {
         if let explain = options.explain, let explanation = PlanExplainer(document.plan, on: cluster).explain(explain) {
             switch detail.output {
             case .json: Console.result(try Console.json(ExplanationFile(explanation)))
-            case .text, .markdown, .html: Console.screen(ExplanationText(explanation).text(ScreenStyle.ofTerminal()))
+            case .text, .markdown, .html:
+                Console.screen(NodeExplanationRenderer(explanation).text(TextLayoutOptions.ofTerminal()))
             }
             return
         }
         let typed = snapshot.cluster.contains("-") ? nil : Evenkeel.arguments.others
-        let next = options.save.map { NextStep.run(file: $0, options: runOptions) } ?? .save(arguments: typed)
+        let next = options.save.map { NextCommandHint.run(file: $0, options: runOptions) } ?? .save(arguments: typed)
         try detail.show(document, next, assumptions: measured.assumptions)
     }
 }
 
 /// The forms of a plan.
-enum PlanFormat: String, ExpressibleByArgument, CaseIterable {
+enum PlanOutputFormat: String, ExpressibleByArgument, CaseIterable {
     case text, json, markdown, html
 }
 
 /// How much of a plan is shown, and in which form.
-struct PlanDetailOptions: ParsableArguments {
+struct PlanOutputOptions: ParsableArguments {
     @Flag(help: "Show everything: all waves, all names, notes, and how good the plan is.")
     var verbose = false
 
@@ -199,21 +201,21 @@ struct PlanDetailOptions: ParsableArguments {
             text, json (the plan file that `evenkeel run` takes), or markdown or html for a change request.
             """
     )
-    var output: PlanFormat = .text
+    var output: PlanOutputFormat = .text
 
     @Option(help: "The language of the html or markdown: en or ko.")
     var language: ReportLanguage = .en
 
     /// - Parameter assumptions: what the time was estimated from, where that is known.
-    func show(_ document: PlanDocument, _ next: NextStep, assumptions: String? = nil) throws {
+    func show(_ document: PlanDocument, _ next: NextCommandHint, assumptions: String? = nil) throws {
         let file = if case .run(let file, _) = next { file } else { nil as String? }
         switch output {
         case .json: return Console.result(try Console.json(document))
-        case .markdown: return Console.result(PlanPaper(document, file: file, language: language).markdown)
-        case .html: return Console.output(PlanPaper(document, file: file, language: language).html)
+        case .markdown: return Console.result(ChangeRequestDocument(document, file: file, language: language).markdown)
+        case .html: return Console.output(ChangeRequestDocument(document, file: file, language: language).html)
         case .text: break
         }
-        let screen = PlanScreen(
+        let screen = PlanTextRenderer(
             plan: document.plan,
             notes: document.notes,
             next: next,

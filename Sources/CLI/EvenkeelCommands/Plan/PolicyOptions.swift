@@ -4,8 +4,8 @@ import Config
 import Planning
 
 /// What the operator allows; each option has a key under `policy` in evenkeel.yaml, and wins over it.
-struct PolicyOptions<Scope: TableScope>: ParsableArguments {
-    @OptionGroup var flags: TableOptions<Scope>
+struct PolicyOptions<Scope: PolicyFlagScope>: ParsableArguments {
+    @OptionGroup var flags: TableDrivenPolicyFlags<Scope>
 
     /// It is no row of the table, as only the planner knows the rules that can be waived.
     @Option(
@@ -21,14 +21,14 @@ struct PolicyOptions<Scope: TableScope>: ParsableArguments {
     /// - Parameters:
     ///   - file: where the settings come from, for messages.
     ///   - now: an option that waives something must hold then.
-    func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> Policy {
+    func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> MaintenancePolicy {
         if let late = waivers.first(where: { $0.expires <= now }) {
-            throw CommandFailure(
+            throw CommandError(
                 "--waive \(late.rule.rawValue) \(late.subject): expired on \(late.until): give a later date",
                 code: .usage
             )
         }
-        var policy = try Policy(flags.policy(over: settings), file: file)
+        var policy = try MaintenancePolicy(flags.policy(over: settings), file: file)
         policy.waivers += waivers
         return policy
     }

@@ -24,16 +24,16 @@ struct PlaybookCheckCommand: AsyncParsableCommand {
     var output: OutputFormat = .text
 
     func run() async throws {
-        try await Failures.reporting {
-            var lines: [PlaybookCheck] = []
-            for file in files { lines.append(try await PlaybookCheck.of(file)) }
+        try await CommandErrorHandler.reporting {
+            var lines: [PlaybookLintResult] = []
+            for file in files { lines.append(try await PlaybookLintResult.of(file)) }
             switch output {
             case .json: Console.result(try Console.json(lines))
             case .text: for line in lines { Console.result(line.text) }
             }
             let bad = lines.filter { !$0.problems.isEmpty }.count
             if bad > 0 {
-                throw CommandFailure("\(bad) of \(lines.count) playbooks cannot be used: correct what is named")
+                throw CommandError("\(bad) of \(lines.count) playbooks cannot be used: correct what is named")
             }
         }
     }

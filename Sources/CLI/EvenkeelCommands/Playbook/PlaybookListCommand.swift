@@ -17,7 +17,7 @@ struct PlaybookListCommand: AsyncParsableCommand {
     var output: OutputFormat = .text
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let catalog = try PlaybookCatalog()
             switch output {
             case .json: Console.result(try Console.json(catalog))

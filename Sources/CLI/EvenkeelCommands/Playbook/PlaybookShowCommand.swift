@@ -17,7 +17,7 @@ struct PlaybookShowCommand: AsyncParsableCommand {
     var file: String
 
     @Option(help: "Only this kind of node: firstControlPlane, controlPlane or worker.")
-    var role: PlaybookRole?
+    var role: PlaybookNodeRole?
 
     @Flag(help: "Show the scripts too.")
     var scripts = false
@@ -26,9 +26,9 @@ struct PlaybookShowCommand: AsyncParsableCommand {
     var output: OutputFormat = .text
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let playbook = try PlaybookFile(file).playbook
-            let picture = PlaybookPicture(playbook, roles: role.map { [$0] } ?? PlaybookRole.allCases)
+            let picture = PlaybookSummary(playbook, roles: role.map { [$0] } ?? PlaybookNodeRole.allCases)
             switch output {
             case .json: Console.result(try Console.json(picture))
             case .text: Console.result(picture.text(withScripts: scripts))
@@ -37,4 +37,4 @@ struct PlaybookShowCommand: AsyncParsableCommand {
     }
 }
 
-extension PlaybookRole: ExpressibleByArgument {}
+extension PlaybookNodeRole: ExpressibleByArgument {}

@@ -54,7 +54,7 @@ struct RehearseCommand: AsyncParsableCommand {
         name: .customLong("fault"),
         help: ArgumentHelp(
             "How often a fault happens, as NAME=PERCENT; may be given several times. "
-                + "Names: \(Fault.allCases.map(\.rawValue).joined(separator: ", ")).",
+                + "Names: \(SimulatedFault.allCases.map(\.rawValue).joined(separator: ", ")).",
             valueName: "fault"
         )
     )
@@ -74,41 +74,41 @@ struct RehearseCommand: AsyncParsableCommand {
     var state: String?
 
     @Option(help: "text, json, or html (one file, for a browser).")
-    var output: RehearsalFormat = .text
+    var output: SimulationOutputFormat = .text
 
     @Option(help: "The language of the HTML page: en or ko.")
     var language: ReportLanguage = .en
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             guard (1...100_000).contains(nights) else {
-                throw CommandFailure("--runs \(nights): is out of range: 1 to 100000", code: .usage)
+                throw CommandError("--runs \(nights): is out of range: 1 to 100000", code: .usage)
             }
             let wanted = try share()
             let rates = try FaultRates(faults)
             if night != nil, output == .html {
-                throw CommandFailure("--output html shows all runs: remove --show-run", code: .usage)
+                throw CommandError("--output html shows all runs: remove --show-run", code: .usage)
             }
-            let plan = try PlanSource.read(self.plan).plan
+            let plan = try LoadedPlan.read(self.plan).plan
             if plan.waves.isEmpty {
-                throw CommandFailure("\(self.plan): has no node in it: there is nothing to simulate")
+                throw CommandError("\(self.plan): has no node in it: there is nothing to simulate")
             }
             let settings = try site.settings()
             let length = try windowLength(settings)
-            let patience = Patience.ofTerminal(SystemTime())
+            let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
             let (cluster, name) = try await patience.during("reading the cluster") { [self] in
                 try await snapshot.read(settings, at: site)
             }
-            try Rehearsal.check(plan, on: cluster)
-            let measured = await PlanHistory(state: state, cluster: name, playbook: plan.playbook).measured()
-            let rehearsal = Rehearsal(
+            try PlanSimulator.check(plan, on: cluster)
+            let measured = await PastDurationLoader(state: state, cluster: name, playbook: plan.playbook).measured()
+            let rehearsal = PlanSimulator(
                 plan,
                 on: cluster,
-                NightConditions(times: measured.estimates(), rates: rates),
+                SimulationParameters(times: measured.estimates(), rates: rates),
                 pace: settings.policy.pace == .eager ? .eager : .wave,
                 drainAhead: settings.policy.drainAhead,
                 seed: seed
@@ -130,36 +130,41 @@ struct RehearseCommand: AsyncParsableCommand {
     }
 
     private func show(
-        _ report: RehearsalReport,
-        _ played: [Night],
-        of rehearsal: Rehearsal,
+        _ report: SimulationReport,
+        _ played: [SimulatedRun],
+        of rehearsal: PlanSimulator,
         assuming assumptions: String
     ) throws {
-        let text = RehearsalText(
+        let text = SimulationTextRenderer(
             report,
-            plan: ShellWords.quoted(plan),
-            command: ShellWords.command(command),
+            plan: ShellCommandText.quoted(plan),
+            command: ShellCommandText.command(command),
             assumptions: assumptions,
             width: Console.screenWidth,
             usesColor: output == .text && Console.usesColor
         )
         switch output {
         case .json: Console.result(try Console.json(report))
-        case .html: Console.screen(RehearsalPage(text, played, of: rehearsal, language: language).text)
+        case .html: Console.screen(SimulationHTMLRenderer(text, played, of: rehearsal, language: language).text)
         case .text: Console.screen(text.text)
         }
     }
 
     /// The same report as for a real run.
-    private func show(_ record: FleetRun.Record, _ plan: Plan) throws {
+    private func show(_ record: SimulatedRunBackend.JournalContents, _ plan: Plan) throws {
         let end = record.events.last?.at ?? record.run.startedAt
-        let entry = Ledger.RunEntry(run: record.run, plan: plan, events: record.events, samples: record.samples)
-        let report = RunReport(entry, now: end)
+        let entry = AvailabilityHistory.RunEntry(
+            run: record.run,
+            plan: plan,
+            events: record.events,
+            samples: record.samples
+        )
+        let report = RunReportBuilder(entry, now: end)
         if output == .text {
-            let lines = RunLines(scope: .nodes)
-            var refusals = Refusals()
+            let lines = RunLogFormatter(scope: .nodes)
+            var refusals = RepeatedEvictionDenialFilter()
             for entry in record.events where !refusals.repeats(entry.event) {
-                let time = DurationLabel.text(.seconds(entry.at.since(record.run.startedAt).components.seconds))
+                let time = DurationFormatter.text(.seconds(entry.at.since(record.run.startedAt).components.seconds))
                 for text in lines.shortTexts(for: entry.event) { Console.result("\(time)  \(text)") }
             }
             Console.result("")
@@ -170,15 +175,15 @@ struct RehearseCommand: AsyncParsableCommand {
     private func share() throws -> Double? {
         guard let require else { return nil }
         guard case .percent(let percent)? = CountOrPercent(require), (0...100).contains(percent) else {
-            throw CommandFailure("--require \(require): is not a share: write it as 95%", code: .usage)
+            throw CommandError("--require \(require): is not a share: write it as 95%", code: .usage)
         }
         return Double(percent) / 100
     }
 
-    private func windowLength(_ settings: SiteSettings) throws -> Double? {
+    private func windowLength(_ settings: Settings) throws -> Double? {
         guard let window else { return settings.windows.map(\.minutes).min().map { Double($0) * 60 } }
         guard let length = DurationText.parse(window), length > .zero else {
-            throw CommandFailure(
+            throw CommandError(
                 "--window \(window): is not a duration: write it as 4h or 90m, up to 8760h",
                 code: .usage
             )
@@ -188,11 +193,11 @@ struct RehearseCommand: AsyncParsableCommand {
 }
 
 /// The forms of a rehearsal.
-enum RehearsalFormat: String, ExpressibleByArgument, CaseIterable {
+enum SimulationOutputFormat: String, ExpressibleByArgument, CaseIterable {
     case text, json, html
 }
 
-extension WindowSettings {
+extension MaintenanceWindowSettings {
     /// From its opening to its close.
     fileprivate var minutes: Int { end > start ? end - start : end + 1440 - start }
 }

@@ -22,14 +22,14 @@ struct PrometheusOptions: ParsableArguments {
     }
 
     /// What the settings name, and what the command line adds to it.
-    func series(_ settings: SiteSettings) throws -> PrometheusSeries {
-        var series = PrometheusSeries(named: settings.probes.filter { !$0.isActive }, authorities: settings.ca) {
+    func series(_ settings: Settings) throws -> PrometheusHistoryReader {
+        var series = PrometheusHistoryReader(named: settings.probes.filter { !$0.isActive }, authorities: settings.ca) {
             Console.note("evenkeel: \($0)")
         }
         for text in query {
             let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
             guard parts.count == 2, parts[0].split(separator: "/").count == 2, let prometheus else {
-                throw CommandFailure("--query \(text): write it as NAMESPACE/NAME=QUERY", code: .usage)
+                throw CommandError("--query \(text): write it as NAMESPACE/NAME=QUERY", code: .usage)
             }
             series.asked.append(
                 ProbeSettings(

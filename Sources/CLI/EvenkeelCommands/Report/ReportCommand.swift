@@ -34,7 +34,7 @@ struct ReportCommand: AsyncParsableCommand {
     @Option(name: .customLong("run"), help: "The run; by default the last one.")
     var runID: String?
 
-    @OptionGroup var period: PeriodOptions
+    @OptionGroup var period: ReportPeriodOptions
 
     @Option(help: "Only this workload: NAMESPACE/NAME; * stands for any characters.")
     var workload: String?
@@ -61,8 +61,8 @@ struct ReportCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        try await Failures.reporting {
-            let now = SystemTime().now
+        try await CommandErrorHandler.reporting {
+            let now = MonotonicWallClock().now
             let zone = try period.zone()
             if period.isGiven || workload != nil || node != nil || output.needsLedger || prometheus.isGiven {
                 Console.output(try await ledgerText(at: now, in: zone))
@@ -74,17 +74,17 @@ struct ReportCommand: AsyncParsableCommand {
 
     private func showRun(at now: Instant) async throws {
         let file = try source.place.file()
-        let seen = ObservationFile.path(beside: file)
+        let seen = ObservationDatabase.path(beside: file)
         if !FileManager.default.fileExists(atPath: file), FileManager.default.fileExists(atPath: seen) {
-            throw CommandFailure(
+            throw CommandError(
                 "\(seen) holds what `evenkeel watch` saw, and no run: name a time, as in `evenkeel report --last 30d`"
             )
         }
         let journal = try SQLiteJournal.openForReading(path: file)
         let runs = try await journal.runs()
-        let record = try RecordPlace.pick(runID, of: runs, in: journal.file)
-        let plan = try ReportSource.plan(of: record)
-        let report = try await ReportSource.report(
+        let record = try JournalLocation.pick(runID, of: runs, in: journal.file)
+        let plan = try RunReportLoader.plan(of: record)
+        let report = try await RunReportLoader.report(
             on: record,
             plan,
             from: journal,
@@ -100,7 +100,7 @@ struct ReportCommand: AsyncParsableCommand {
         let settings = try await source.place.settings()
         let objectives = try await source.place.objectives(of: settings)
         let series = try prometheus.series(settings)
-        var (ledger, chosen) = try await LedgerSource(source.place, now: now, series: series).ledger(
+        var (ledger, chosen) = try await AvailabilityHistoryLoader(source.place, now: now, series: series).ledger(
             run: asked == nil ? .some(runID) : nil,
             in: asked,
             zone: zone,
@@ -109,7 +109,10 @@ struct ReportCommand: AsyncParsableCommand {
                 (asked?.interval.duration ?? .zero) * 2.1
             )
         )
-        ledger.addressee = Addressee(customer: settings.report.customer, contract: settings.report.contract)
+        ledger.addressee = ReportCustomerAndContract(
+            customer: settings.report.customer,
+            contract: settings.report.contract
+        )
         let report = ledger.report(
             on: chosen,
             after: asked.map(\.previous),
@@ -117,14 +120,14 @@ struct ReportCommand: AsyncParsableCommand {
             objectives: objectives
         )
         if node ?? workload != nil, report.nodes.isEmpty, report.workloads.isEmpty, report.probes.isEmpty {
-            let names = RecordedNames(in: ledger, upTo: now)
+            let names = NodeAndWorkloadNameValidator(in: ledger, upTo: now)
             if let node { try names.check(node: node) }
             if let workload { try names.check(workload: workload) }
         }
         return try output.render(report, language: language)
     }
 
-    private var focus: ReportFocus {
+    private var focus: ReportScope {
         if let node { return .node(node) }
         guard let workload else { return .everything }
         return .workloads(WorkloadPattern.matching(workload))

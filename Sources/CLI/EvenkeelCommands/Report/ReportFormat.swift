@@ -14,16 +14,16 @@ enum ReportFormat: String, ExpressibleByArgument, CaseIterable {
     func render(_ report: PeriodReport, language: ReportLanguage) throws -> String {
         switch self {
         case .text:
-            PeriodTable.render(
+            PeriodTextRenderer.render(
                 report,
                 width: Console.resultWidth,
                 height: Console.screenHeight,
                 color: Console.usesColor
             )
         case .json: try Console.json(report) + "\n"
-        case .csv: PeriodCSV.render(report)
-        case .html: ReportPage.render(report, language: language)
-        case .openmetrics: PeriodMetrics.render(report)
+        case .csv: PeriodCSVRenderer.render(report)
+        case .html: HTMLReportPage.render(report, language: language)
+        case .openmetrics: PeriodMetricsRenderer.render(report)
         }
     }
 }

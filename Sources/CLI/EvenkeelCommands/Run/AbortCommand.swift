@@ -1,6 +1,6 @@
 import ArgumentParser
 
-struct AbortCommand: LaunchingCommand {
+struct AbortCommand: RunResumeOrAbortCommand {
     static let configuration = CommandConfiguration(
         commandName: "abort",
         abstract: "Stops the last run for good, uncordons its nodes where that is safe, and lists the others.",
@@ -23,9 +23,9 @@ struct AbortCommand: LaunchingCommand {
     @Option(help: .hidden)
     var maintenance: String?
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
-    @OptionGroup var options: LaunchOptions
+    @OptionGroup var options: CommonRunOptions
 
     @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
 
@@ -34,9 +34,9 @@ struct AbortCommand: LaunchingCommand {
     @OptionGroup var verbosity: VerbosityOptions
 
     func run() async throws {
-        try await Failures.reporting {
-            let rules = try RuleOptions.parse(maintenance.map { ["--maintenance=\($0)"] } ?? [])
-            try await launch(fromCluster ? .abortFromCluster(TakeOverApproval(digest: nil)) : .abort, rules)
+        try await CommandErrorHandler.reporting {
+            let rules = try RunExecutionOptions.parse(maintenance.map { ["--maintenance=\($0)"] } ?? [])
+            try await launch(fromCluster ? .abortFromCluster(TakeoverApproval(digest: nil)) : .abort, rules)
         }
     }
 }

@@ -4,22 +4,22 @@ struct AbortResult: Encodable {
         case run, left
     }
 
-    struct Left: Encodable {
+    struct CordonedNode: Encodable {
         var node: String
         var reason: String
     }
 
     var run: String
     /// Nodes that stay cordoned.
-    var left: [Left]
+    var left: [CordonedNode]
 
     /// What gives the first of them back.
     private let command: String
 
-    init(_ run: String, left: [(node: String, reason: String)], commands: RunCommands) {
+    init(_ run: String, left: [(node: String, reason: String)], commands: SuggestedCommands) {
         self.run = run
         command = commands.uncordon(left.first?.node ?? "", of: run)
-        self.left = left.map { Left(node: $0.node, reason: $0.reason) }
+        self.left = left.map { CordonedNode(node: $0.node, reason: $0.reason) }
     }
 
     func show(as format: OutputFormat) throws {
@@ -30,7 +30,7 @@ struct AbortResult: Encodable {
             for left in left { Console.result("\(left.node) stays cordoned: \(left.reason)") }
         }
         if left.isEmpty { return }
-        throw CommandFailure(
+        throw CommandError(
             "\(run) is aborted, but \(left.count) of its nodes stay cordoned: \(left.map(\.node).joined(separator: ", ")): "
                 + "check them, then uncordon each, for example with `\(command)`",
             code: .halted

@@ -38,21 +38,23 @@ struct PauseCommand: AsyncParsableCommand {
     var by: String?
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let file = try StateFolder.existing(state: state, cluster: clusterName)
-            let files = MaintenanceFiles(in: StateFolder.folder(of: file))
+            let files = ScheduledMaintenanceStateFiles(in: StateFolder.folder(of: file))
             guard let process = RunLock.process(journal: file) else {
                 return try await pauseWaitingRun(in: file, files)
             }
-            try files.requestPause(by: by ?? Operator.name)
+            try files.requestPause(by: by ?? CurrentUser.name)
             guard kill(pid_t(process), SIGTERM) == 0 else {
-                throw CommandFailure("cannot signal process \(process): \(String(cString: strerror(errno)))")
+                throw CommandError("cannot signal process \(process): \(String(cString: strerror(errno)))")
             }
             Console.result("process \(process) comes to a safe halt: watch it with `evenkeel status`")
-            let place = RecordPlace(state: state, clusterName: clusterName)
-            let commands = RunCommands(place: place, journal: file)
-            let standing = LiveStanding.read(beside: file, of: process)
-            for line in WorkLeft.lines(standing, commands, at: SystemTime().now) { Console.result("it \(line)") }
+            let place = JournalLocation(state: state, clusterName: clusterName)
+            let commands = SuggestedCommands(place: place, journal: file)
+            let standing = RunStatusFile.read(beside: file, of: process)
+            for line in UnfinishedStepsMessage.lines(standing, commands, at: MonotonicWallClock().now) {
+                Console.result("it \(line)")
+            }
             while wait, RunLock.process(journal: file) == process {
                 try await ContinuousClock().sleep(for: .milliseconds(200))
             }
@@ -60,13 +62,13 @@ struct PauseCommand: AsyncParsableCommand {
     }
 
     /// A run that its service would continue can be paused without a process.
-    private func pauseWaitingRun(in file: String, _ files: MaintenanceFiles) async throws {
-        let last = try await RunStory.last(in: file)?.summary
+    private func pauseWaitingRun(in file: String, _ files: ScheduledMaintenanceStateFiles) async throws {
+        let last = try await RunHistory.last(in: file)?.summary
         guard let last, case .stopped = last.state, try files.readRecord() != nil else {
             let hint = files.lastLook == nil ? "" : "; to pause `evenkeel maintain`, set `paused: true` in its entry"
-            throw CommandFailure("no run is active on this machine: see `evenkeel status`\(hint)")
+            throw CommandError("no run is active on this machine: see `evenkeel status`\(hint)")
         }
-        try files.requestPause(by: by ?? Operator.name)
+        try files.requestPause(by: by ?? CurrentUser.name)
         Console.result("\(last.id) is paused: nothing starts until `evenkeel resume` or `evenkeel abort`")
     }
 }

@@ -11,36 +11,36 @@ import Support
 
 /// A run with all that it needs to know, before anything is changed.
 struct PreparedRun {
-    let choice: RunChoice
+    let choice: SelectedRun
     let playbook: Playbook
-    let machines: PlanMachines
-    let outline: RolloutOutline
+    let machines: PlannedNodeSSHAccess
+    let outline: RunSpec
     /// A replaced node whose machine is off.
-    let offNode: OffNode?
+    let offNode: PoweredOffNode?
     private let inputs: [String: String]
-    private let terms: RunTerms
+    private let terms: RunStartConditions
     private let gates: [GateSettings]
     /// Nodes whose service is over, or has begun.
     let begun: Set<String>
     /// Nodes that have passed their checks and preparations, or need nothing.
     let prepared: Set<String>
     /// The files that the run has brought to nodes until now.
-    let uploads: UploadMemory
+    let uploads: UploadedFileTracker
 
     var run: RunRecord { choice.record }
 
-    init(_ choice: RunChoice, at site: RunSite, _ launch: Launch) async throws {
+    init(_ choice: SelectedRun, at site: RunContext, _ launch: RunLauncher) async throws {
         let plan = choice.plan
         // What keeps a gate closed may be the very thing that is taken back.
         let hasGates = plan.campaign.step?.kind != .back
         gates = hasGates ? launch.settings.gates : []
-        let work = try PlannedWork(plan, launch.inputs, abortsRun: launch.aim.abortsRuns)
+        let work = try PlaybookWithInputs(plan, launch.inputs, abortsRun: launch.aim.abortsRuns)
         let events = try await site.journal.events(of: choice.record.id)
         var rules = try await Self.rules(of: launch, for: choice, at: site)
         if !hasGates { rules.gates = GateNames() }
         terms = rules.terms
-        let offNode = try await OffNode(of: plan, after: events, launch.off, launch.access, at: site)
-        machines = try await PlanMachines(
+        let offNode = try await PoweredOffNode(of: plan, after: events, launch.off, launch.access, at: site)
+        machines = try await PlannedNodeSSHAccess(
             plan,
             work,
             in: site.cluster,
@@ -51,35 +51,40 @@ struct PreparedRun {
             offNode: offNode?.name,
             skipsMissing: !choice.isNew
         )
-        let measured = await PlanHistory(playbook: plan.playbook).measured { site.journal }
-        var outline = RolloutOutline(
+        let measured = await PastDurationLoader(playbook: plan.playbook).measured { site.journal }
+        var outline = RunSpec(
             plan,
             machines.jobs,
             rules,
             launch.settings.timeouts,
             expecting: measured.estimates()
         )
-        outline.podCheck = PodCheck(notReadyDelay: site.backend.notReadyDelay)
+        outline.podCheck = PodStartCheckOptions(notReadyDelay: site.backend.notReadyDelay)
         self.outline = outline
         (self.choice, self.offNode, inputs) = (choice, offNode, work.openInputs)
         let steps = machines.jobs.byNode.mapValues { job in
             Set(job.steps.indices.filter { !job.steps[$0].uploads.isEmpty })
         }
-        uploads = UploadMemory(events.map(\.event), steps: steps)
+        uploads = UploadedFileTracker(events.map(\.event), steps: steps)
         begun = Set(events.compactMap { $0.event.servicedNode })
         prepared = Set(events.compactMap { $0.event.preparedNode })
         playbook = work.playbook
     }
 
     /// A run that goes on keeps its terms. Older releases recorded none, and kept their options beside the journal.
-    private static func rules(of launch: Launch, for choice: RunChoice, at site: RunSite) async throws -> RunRules {
+    private static func rules(
+        of launch: RunLauncher,
+        for choice: SelectedRun,
+        at site: RunContext
+    ) async throws -> RunExecutionSettings {
         if choice.isNew { return launch.rules }
         let recorded = try await site.journal.story(of: choice.record.id).compactMap(\.event.hand).last?.terms
-        let options = launch.aim.takesOver ? nil : RunOrigin.read(beside: site.journal.file)?.windows
-        guard let earlier = recorded ?? options.map({ RunTerms(windows: $0, followsSettings: $0.isEmpty) }) else {
+        let options = launch.aim.takesOver ? nil : SavedRunOptions.read(beside: site.journal.file)?.windows
+        guard let earlier = recorded ?? options.map({ RunStartConditions(windows: $0, followsSettings: $0.isEmpty) })
+        else {
             return launch.rules
         }
-        return try launch.rules.continuing(earlier, takesOver: launch.aim.takesOver, at: SystemTime().now)
+        return try launch.rules.continuing(earlier, takesOver: launch.aim.takesOver, at: MonotonicWallClock().now)
     }
 
     /// Logs in to all machines, checks them and brings them their files, so that what is wrong is known before the first cordon.
@@ -102,12 +107,12 @@ struct PreparedRun {
     }
 
     func setup(
-        _ launch: Launch,
+        _ launch: RunLauncher,
         with files: [String: String],
         without unreached: [String: String],
-        at site: RunSite
+        at site: RunContext
     ) -> RunSetup {
-        var hand = RunHand(
+        var hand = RunSession(
             on: run,
             steps: outline.steps,
             inputs: inputs,

@@ -1,6 +1,6 @@
 import ArgumentParser
 
-struct ResumeCommand: LaunchingCommand {
+struct ResumeCommand: RunResumeOrAbortCommand {
     static let configuration = CommandConfiguration(
         commandName: "resume",
         abstract: "Continues the last run where it stopped: after a pause, a halt, a crash or a power failure.",
@@ -33,19 +33,19 @@ struct ResumeCommand: LaunchingCommand {
     )
     var playbookDigest: String?
 
-    @OptionGroup(title: "Follow the run") var serving: ServingOptions
+    @OptionGroup(title: "Follow the run") var serving: FollowRunOptions
 
     @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
 
     @OptionGroup(title: "Inputs and passwords") var sudo: SudoOptions
 
-    @OptionGroup(title: "Rules") var rules: RuleOptions
+    @OptionGroup(title: "Rules") var rules: RunExecutionOptions
 
-    @OptionGroup(title: "Powered-off node") var off: OffOptions
+    @OptionGroup(title: "Powered-off node") var off: PoweredOffOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
-    @OptionGroup var options: LaunchOptions
+    @OptionGroup var options: CommonRunOptions
 
     @OptionGroup var verbosity: VerbosityOptions
 
@@ -54,8 +54,8 @@ struct ResumeCommand: LaunchingCommand {
     }
 
     func run() async throws {
-        try await Failures.reporting {
-            let takeOver = LaunchAim.takeOver(TakeOverApproval(digest: playbookDigest))
+        try await CommandErrorHandler.reporting {
+            let takeOver = RunLaunchAction.takeOver(TakeoverApproval(digest: playbookDigest))
             try await launch(fromCluster ? takeOver : .resume, rules, off: off, serving: serving)
         }
     }

@@ -4,7 +4,7 @@ import Config
 import Execution
 import Planning
 
-struct RunCommand: LaunchingCommand {
+struct RunCommand: RunResumeOrAbortCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
         abstract: "Runs a plan: cordon, drain, playbook over SSH, checks, uncordon, wave by wave.",
@@ -36,19 +36,19 @@ struct RunCommand: LaunchingCommand {
     @Flag(help: "Roll the control plane back to the version that it had before the trial.")
     var rollback = false
 
-    @OptionGroup(title: "Follow the run") var serving: ServingOptions
+    @OptionGroup(title: "Follow the run") var serving: FollowRunOptions
 
     @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
 
     @OptionGroup(title: "Inputs and passwords") var sudo: SudoOptions
 
-    @OptionGroup(title: "Rules") var rules: RuleOptions
+    @OptionGroup(title: "Rules") var rules: RunExecutionOptions
 
-    @OptionGroup(title: "Powered-off node") var off: OffOptions
+    @OptionGroup(title: "Powered-off node") var off: PoweredOffOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
-    @OptionGroup var options: LaunchOptions
+    @OptionGroup var options: CommonRunOptions
 
     @OptionGroup var verbosity: VerbosityOptions
 
@@ -58,15 +58,15 @@ struct RunCommand: LaunchingCommand {
         }
     }
 
-    private func source() async throws -> PlanSource {
-        if let plan { return try PlanSource.readForRun(plan) }
+    private func source() async throws -> LoadedPlan {
+        if let plan { return try LoadedPlan.readForRun(plan) }
         let settings = try site.settings()
         try site.requireEffect(of: systemOptions, settings)
         return try await site.withBackend(settings) { backend in
-            try await AfterTrial(kind: finishUpgrade ? .confirm : .back).plan(
+            try await UpgradeConfirmOrRollbackPlanner(kind: finishUpgrade ? .confirm : .back).plan(
                 on: backend,
                 settings,
-                waivers: try Policy(settings.policy, file: site.file).waivers,
+                waivers: try MaintenancePolicy(settings.policy, file: site.file).waivers,
                 state: options.state
             )
         }
@@ -77,7 +77,7 @@ struct RunCommand: LaunchingCommand {
         let plan = plan ?? "the plan"
         if empty.obstacles.isEmpty { return Console.note("evenkeel: \(plan) has no node in it: nothing is to be done") }
         let nodes = Set(empty.obstacles.compactMap(\.node)).count
-        throw CommandFailure(
+        throw CommandError(
             "\(plan): nothing could be planned, as obstacles block \(nodes.counted("node")): fix what "
                 + "`evenkeel plan` names, and plan again",
             code: .nothingPlanned
@@ -87,7 +87,7 @@ struct RunCommand: LaunchingCommand {
     /// The servers of a control plane behave alike.
     private func refuseHalf(_ trial: Plan) throws {
         guard let missing = trial.missingServer else { return }
-        throw CommandFailure(
+        throw CommandError(
             "the plan skips \(missing), and a trial needs the whole control plane: remove the obstacles that "
                 + "`evenkeel plan` names, and plan again",
             code: .nothingPlanned
@@ -95,7 +95,7 @@ struct RunCommand: LaunchingCommand {
     }
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let source = try await source()
             if source.plan.waves.isEmpty { return try refuseEmpty(source.plan) }
             try refuseHalf(source.plan)

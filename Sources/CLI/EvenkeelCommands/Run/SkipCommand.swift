@@ -18,11 +18,11 @@ struct SkipCommand: AsyncParsableCommand {
     @Argument(help: "The node.")
     var node: String
 
-    @OptionGroup var records: RecordOptions
+    @OptionGroup var records: JournalLocationOptions
 
     func run() async throws {
-        try await Failures.reporting {
-            Console.result(try await NodeSkip(records.place).skip(node))
+        try await CommandErrorHandler.reporting {
+            Console.result(try await NodeSkipRequester(records.place).skip(node))
         }
     }
 }

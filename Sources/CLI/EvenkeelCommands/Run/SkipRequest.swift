@@ -26,7 +26,7 @@ struct SkipRequest: Codable, Hashable, Sendable {
     /// Takes requests as they come, until the task is cancelled. Those for an earlier process are dropped.
     static func follow(
         beside journal: String,
-        time: any Timepiece,
+        time: any WallClock,
         _ take: @Sendable (SkipRequest) -> Void
     ) async {
         _ = taken(from: StateFolder.folder(of: journal))

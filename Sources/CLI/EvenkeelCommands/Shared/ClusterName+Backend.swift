@@ -5,7 +5,7 @@ import Support
 
 extension ClusterName {
     /// Of a live cluster. kubeadm calls the context of every cluster the same.
-    init(of backend: any Backend, _ settings: SiteSettings) async {
+    init(of backend: any ClusterBackend, _ settings: Settings) async {
         self.init(settings.cluster ?? backend.clusterName, identity: await tryOrLog { try await backend.identity() })
     }
 }

@@ -29,6 +29,10 @@ struct LogOptions: ParsableArguments {
     /// Turns the debug log on, and logs the command. The arguments are not logged, because they can contain secrets.
     func startLog(command: [String]) throws {
         try LogDestination(standardError: debug, file: logFile).activate()
-        DebugLog.record("command", "started", ["name": command.joined(separator: " "), "version": Release.version])
+        DebugLog.record(
+            "command",
+            "started",
+            ["name": command.joined(separator: " "), "version": ProgramVersion.version]
+        )
     }
 }

@@ -25,8 +25,8 @@ struct SnapshotOptions: ParsableArguments {
     ///
     /// - Parameter forUpgrade: whether the API is also asked for what only an upgrade meets.
     func read(
-        _ settings: SiteSettings,
-        at site: SiteOptions,
+        _ settings: Settings,
+        at site: ClusterOptions,
         forUpgrade: Bool = false
     ) async throws -> (cluster: Cluster, name: ClusterName?) {
         let stated = try statedVersion()
@@ -44,8 +44,8 @@ struct SnapshotOptions: ParsableArguments {
 
     func statedVersion() throws -> Version? {
         guard let serverVersion else { return nil }
-        func refuse(_ why: String) -> CommandFailure {
-            CommandFailure("--server-version \(serverVersion): \(why)", code: .usage)
+        func refuse(_ why: String) -> CommandError {
+            CommandError("--server-version \(serverVersion): \(why)", code: .usage)
         }
         if cluster.isEmpty {
             throw refuse("the API server reports its own version: remove this option, or add --snapshot")
@@ -55,7 +55,7 @@ struct SnapshotOptions: ParsableArguments {
     }
 }
 
-extension SiteOptions {
+extension ClusterOptions {
     /// The settings' file, for messages.
     var file: String { config ?? "evenkeel.yaml" }
 }

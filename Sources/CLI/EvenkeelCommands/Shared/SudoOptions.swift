@@ -24,7 +24,7 @@ struct SudoOptions: ParsableArguments {
     func password(orFrom file: String?) throws -> String? {
         if askSudoPassword {
             guard SecretPrompt.canAsk else {
-                throw CommandFailure(
+                throw CommandError(
                     "--ask-sudo-password: there is no terminal for the prompt: give --sudo-password-file",
                     code: .usage
                 )
@@ -32,12 +32,12 @@ struct SudoOptions: ParsableArguments {
             return try SecretPrompt.ask("password for sudo")
         }
         guard let file = sudoPasswordFile ?? file else { return nil }
-        let line = try PrivateFile.text(of: file, what: "password").split(
+        let line = try SecretFile.text(of: file, what: "password").split(
             omittingEmptySubsequences: false,
             whereSeparator: \.isNewline
         ).first
         guard let line, !line.isEmpty else {
-            throw Objection("\(file): its first line is empty: write the password there")
+            throw UserError("\(file): its first line is empty: write the password there")
         }
         return String(line)
     }

@@ -22,7 +22,7 @@ struct SitesCommand: AsyncParsableCommand {
     var folder: String
 
     @Option(help: "text, json or html (one file, for a browser).")
-    var output: SitesFormat = .text
+    var output: SitesOutputFormat = .text
 
     @Option(help: "The language of the HTML page: en or ko.")
     var language: ReportLanguage = .en
@@ -34,21 +34,21 @@ struct SitesCommand: AsyncParsableCommand {
     var signers: String?
 
     func run() async throws {
-        try await Failures.reporting {
-            let now = SystemTime().now
-            let found = try await SiteReports(ofSitesIn: folder, signers: signers, now: now)
+        try await CommandErrorHandler.reporting {
+            let now = MonotonicWallClock().now
+            let found = try await SiteReportFolder(ofSitesIn: folder, signers: signers, now: now)
             if found.reports.isEmpty {
                 try found.requireSignatures()
-                throw CommandFailure(
+                throw CommandError(
                     "\(folder): has no reports: name the folder that `orders.reports` of the sites fills"
                 )
             }
-            let entries = SiteEntry.all(found.reports, unsigned: Set(found.unsigned.keys), now: now)
+            let entries = SiteStatus.all(found.reports, unsigned: Set(found.unsigned.keys), now: now)
             switch output {
             case .json: Console.result(try Console.json(entries))
-            case .html: Console.output(SitePage(entries, now: now, language: language).text)
+            case .html: Console.output(SitesHTMLRenderer(entries, now: now, language: language).text)
             case .text:
-                let table = SiteTable(entries, now: now)
+                let table = SitesTableRenderer(entries, now: now)
                 Console.output(table.text(width: Console.resultWidth, color: Console.usesColor))
             }
             try found.requireSignatures()
@@ -57,6 +57,6 @@ struct SitesCommand: AsyncParsableCommand {
 }
 
 /// The forms of the list of sites.
-enum SitesFormat: String, ExpressibleByArgument, CaseIterable {
+enum SitesOutputFormat: String, ExpressibleByArgument, CaseIterable {
     case text, json, html
 }

@@ -40,21 +40,21 @@ struct SnapshotCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             if names != nil, !anonymous {
-                throw CommandFailure("--names: no names are replaced: add --anonymous", code: .usage)
+                throw CommandError("--names: no names are replaced: add --anonymous", code: .usage)
             }
-            let file = SnapshotFile(path: output)
-            let key = names.map { SnapshotFile(path: $0) }
+            let file = SnapshotOutputFile(path: output)
+            let key = names.map { SnapshotOutputFile(path: $0) }
             if let key, key.path == file.path || key.isStandardOutput {
-                throw CommandFailure("--names \(key.path): name another file: it must stay at the site", code: .usage)
+                throw CommandError("--names \(key.path): name another file: it must stay at the site", code: .usage)
             }
             for file in [file, key].compactMap(\.self) { try file.check() }
             let settings = try site.settings()
-            let patience = Patience.ofTerminal(SystemTime())
+            let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
             var taken = try await patience.during("reading the cluster") { [self] in
                 try await snapshot.take(settings, at: site)
             }
@@ -62,9 +62,9 @@ struct SnapshotCommand: AsyncParsableCommand {
             let version = try snapshot.statedVersion()
             if anonymous {
                 let (other, names) = try taken.anonymous()
-                let now = SystemTime().now
+                let now = MonotonicWallClock().now
                 (taken, taken.namesReplacedAt) = (other, now)
-                try key?.write(Data(ReplacedNames(names, at: now).text.utf8), isSecret: true)
+                try key?.write(Data(AnonymizedNameMap(names, at: now).text.utf8), isSecret: true)
             }
             let data = try taken.file(serverVersion: version)
             try file.write(data)
@@ -86,11 +86,11 @@ struct SnapshotCommand: AsyncParsableCommand {
 
 extension SnapshotOptions {
     /// What these options name, ready to be saved.
-    func take(_ settings: SiteSettings, at site: SiteOptions) async throws -> any PortableSnapshot {
+    func take(_ settings: Settings, at site: ClusterOptions) async throws -> any PortableSnapshot {
         if !cluster.isEmpty { return try portableSnapshot(of: cluster) }
         return try await site.withBackend(settings) { backend in
             guard let source = backend.snapshots else {
-                throw CommandFailure(
+                throw CommandError(
                     "evenkeel snapshot is only for Kubernetes, and this is \(backend.system): plan on the live cluster",
                     code: .usage
                 )

@@ -23,7 +23,7 @@ struct StageCommand: AsyncParsableCommand {
     @Argument(help: "A plan file from `evenkeel plan … --save FILE`.", completion: .file())
     var plan: String
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
 
@@ -41,13 +41,13 @@ struct StageCommand: AsyncParsableCommand {
     @OptionGroup var verbosity: VerbosityOptions
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             guard (1...10_000).contains(parallel) else {
-                throw CommandFailure("--parallel \(parallel): is out of range: 1 to 10000", code: .usage)
+                throw CommandError("--parallel \(parallel): is out of range: 1 to 10000", code: .usage)
             }
             let limit = try rate.map { text in
                 guard let bytes = ByteCount.parse(text), bytes > 0 else {
-                    throw CommandFailure(
+                    throw CommandError(
                         "--rate \(text): is not a number of bytes: write it as 800k or 50M",
                         code: .usage
                     )
@@ -55,9 +55,9 @@ struct StageCommand: AsyncParsableCommand {
                 return bytes
             }
             let settings = try site.settings()
-            let source = try PlanSource.readForRun(plan)
-            let files = try PlannedFiles(of: source.plan, inputs.given(at: settings))
-            let access = try SSHAccess(settings, site)
+            let source = try LoadedPlan.readForRun(plan)
+            let files = try PlaybookFileUploader(of: source.plan, inputs.given(at: settings))
+            let access = try SSHAccessResolver(settings, site)
             let password = try sudo.password(orFrom: settings.ssh.sudoPasswordFile)
             let cluster = try await site.withBackend(settings, access: access, sudoPassword: password) {
                 try await $0.snapshot()
@@ -77,7 +77,7 @@ struct StageCommand: AsyncParsableCommand {
         }
     }
 
-    private func show(_ lines: [StageLine]) throws {
+    private func show(_ lines: [NodeUploadResult]) throws {
         switch output {
         case .json: Console.result(try Console.json(lines))
         case .text: for line in lines { Console.result(line.text) }
@@ -85,7 +85,7 @@ struct StageCommand: AsyncParsableCommand {
         for line in lines { if let error = line.error { Console.note("\(line.node): \(error)") } }
         let failed = lines.filter { $0.error != nil }.count
         if failed > 0 {
-            throw CommandFailure("\(failed) of \(lines.count) nodes lack a file: fix that, and stage again")
+            throw CommandError("\(failed) of \(lines.count) nodes lack a file: fix that, and stage again")
         }
     }
 }

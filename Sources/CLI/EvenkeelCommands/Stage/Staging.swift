@@ -7,7 +7,7 @@ import Support
 import Synchronization
 
 /// Says how far the files are, a line for each node and tenth of its way.
-final class StageProgress: Sendable {
+final class UploadProgressPrinter: Sendable {
     private let said = Mutex([String: UInt64]())
     private let write: @Sendable (String) -> Void
 
@@ -27,7 +27,7 @@ final class StageProgress: Sendable {
     }
 }
 
-extension PlanMachines {
+extension PlannedNodeSSHAccess {
     /// Brings every node its files, so many nodes at a time; what came of each, by the nodes' names.
     ///
     /// - Parameter withPreparations: also those that are put in their places before any node leaves service. A run brings
@@ -37,10 +37,10 @@ extension PlanMachines {
         parallel: Int,
         but done: Set<String> = [],
         withPreparations: Bool = false,
-        progress: StageProgress?
-    ) async -> [StageLine] {
+        progress: UploadProgressPrinter?
+    ) async -> [NodeUploadResult] {
         let wanted = jobs.byNode.filter { !done.contains($0.key) }.sorted { $0.key < $1.key }.map(\.value)
-        return await withTaskGroup(of: StageLine.self) { group in
+        return await withTaskGroup(of: NodeUploadResult.self) { group in
             var waiting = wanted[...]
             func add() {
                 guard let job = waiting.popFirst() else { return }
@@ -48,7 +48,7 @@ extension PlanMachines {
                 group.addTask { await Self.stage(steps, of: job, through: shell, progress: progress) }
             }
             for _ in 0..<parallel { add() }
-            var lines: [StageLine] = []
+            var lines: [NodeUploadResult] = []
             for await line in group {
                 lines.append(line)
                 add()
@@ -59,12 +59,12 @@ extension PlanMachines {
 
     private static func stage(
         _ steps: [PlaybookStep],
-        of job: NodeJob,
+        of job: NodePlaybookJob,
         through shell: SSHNodeShell,
-        progress: StageProgress?
-    ) async -> StageLine {
+        progress: UploadProgressPrinter?
+    ) async -> NodeUploadResult {
         let node = job.target.node
-        var line = StageLine(node: node)
+        var line = NodeUploadResult(node: node)
         if steps.allSatisfy(\.uploads.isEmpty) { return line }
         do {
             let outcome = try await shell.stage(steps, on: job.target, variables: job.variables) { file, report in
@@ -87,17 +87,17 @@ extension PlanMachines {
     ) async throws -> [String: String] {
         guard jobs.bringFiles else { return [:] }
         if !isQuiet { Console.note("evenkeel: uploading the playbook's files to the nodes") }
-        let progress = isQuiet ? nil : StageProgress { Console.note($0) }
+        let progress = isQuiet ? nil : UploadProgressPrinter { Console.note($0) }
         var digests: [String: String] = [:]
         for line in await stage(through: shell, parallel: 16, but: done, progress: progress) {
-            if let error = line.error { throw Objection("\(line.node): \(error)") }
+            if let error = line.error { throw UserError("\(line.node): \(error)") }
             for file in line.files { digests[file.file] = file.sha256 }
         }
         return digests
     }
 }
 
-extension Event {
+extension RunEvent {
     /// The node whose service this shows to have begun.
     var servicedNode: String? {
         switch self {

@@ -21,7 +21,7 @@ struct StatusCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup var records: RecordOptions
+    @OptionGroup var records: JournalLocationOptions
 
     @Option(name: .customLong("run"), help: "The run; by default the last one.")
     var runID: String?
@@ -45,30 +45,30 @@ struct StatusCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let maintenance = try maintenanceStatus()
             if let maintenance, try await hasNoRun() { return try show(only: maintenance) }
             let journal = try records.place.journal()
             let runs = try await journal.runs()
-            let record = try RecordPlace.pick(runID, of: runs, in: journal.file)
-            let commands = RunCommands(place: records.place, journal: journal.file)
-            var story: RunStory
-            var view = StatusView()
+            let record = try JournalLocation.pick(runID, of: runs, in: journal.file)
+            let commands = SuggestedCommands(place: records.place, journal: journal.file)
+            var story: RunHistory
+            var view = LiveStatusDisplay()
             while true {
-                story = try await RunStory.read(record, from: journal, isLast: record.id == runs.first?.id)
+                story = try await RunHistory.read(record, from: journal, isLast: record.id == runs.first?.id)
                 guard watch || wait, story.process != nil else { break }
                 if watch { view.draw(screen(story, commands)) }
-                try await SystemTime().sleep(until: SystemTime().now + .seconds(1))
+                try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + .seconds(1))
             }
             view.erase()
-            let drained = await HandDrains.cordoned(beside: journal.file)
+            let drained = await ManualDrainRecords.cordoned(beside: journal.file)
             switch output {
             case .json:
-                var report = StatusReport(story, commands, drained)
+                var report = RunStatusReport(story, commands, drained)
                 report.maintenance = maintenance
                 Console.result(try Console.json(report))
             case .text:
-                let more = maintenance.map { [""] + $0.lines(.ofTerminal(), now: SystemTime().now) } ?? []
+                let more = maintenance.map { [""] + $0.lines(.ofTerminal(), now: MonotonicWallClock().now) } ?? []
                 Console.screen((screen(story, commands, drained).lines + more).joined(separator: "\n"))
             }
             if story.isStopped { throw ExitCode(ExitStatus.halted.rawValue) }
@@ -85,36 +85,40 @@ struct StatusCommand: AsyncParsableCommand {
         return all.count == 1 ? all[0] : nil
     }
 
-    private func maintenanceStatus() throws -> MaintenanceStatus? {
+    private func maintenanceStatus() throws -> UnattendedMaintenanceStatus? {
         guard let file = try journalFile() else { return nil }
-        return try MaintenanceStatus(MaintenanceFiles(in: StateFolder.folder(of: file)), now: SystemTime().now)
+        return try UnattendedMaintenanceStatus(
+            ScheduledMaintenanceStateFiles(in: StateFolder.folder(of: file)),
+            now: MonotonicWallClock().now
+        )
     }
 
     private func hasNoRun() async throws -> Bool {
         guard runID == nil, let file = try journalFile() else { return false }
-        return try await RunStory.last(in: file) == nil
+        return try await RunHistory.last(in: file) == nil
     }
 
     /// A service that has never come as far as a run is the one that people must hear of most.
-    private func show(only maintenance: MaintenanceStatus) throws {
+    private func show(only maintenance: UnattendedMaintenanceStatus) throws {
         switch output {
         case .json: Console.result(try Console.json(["maintenance": maintenance]))
         case .text:
-            let lines = ["No run is recorded here.", ""] + maintenance.lines(.ofTerminal(), now: SystemTime().now)
+            let lines =
+                ["No run is recorded here.", ""] + maintenance.lines(.ofTerminal(), now: MonotonicWallClock().now)
             Console.screen(lines.joined(separator: "\n"))
         }
     }
 
     private func screen(
-        _ story: RunStory,
-        _ commands: RunCommands,
-        _ drained: [HandDrains.Entry] = []
-    ) -> StatusScreen {
-        StatusScreen(
-            report: StatusReport(story, commands, drained),
+        _ story: RunHistory,
+        _ commands: SuggestedCommands,
+        _ drained: [ManualDrainRecords.CordonedNode] = []
+    ) -> RunStatusRenderer {
+        RunStatusRenderer(
+            report: RunStatusReport(story, commands, drained),
             plan: story.plan,
             commands: commands,
-            now: SystemTime().now,
+            now: MonotonicWallClock().now,
             style: .ofTerminal(isVerbose: verbose, since: story.record.startedAt),
             start: story.standing?.start
         )

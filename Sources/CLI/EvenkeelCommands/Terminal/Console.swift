@@ -5,7 +5,7 @@ import SystemPackage
 /// Results go to standard output, everything else to standard error.
 enum Console {
     /// A result in whole lines; a terminal does not obey what stands in them.
-    static func result(_ text: String) { output(VisibleText.of(text) + "\n") }
+    static func result(_ text: String) { output(TerminalSafeText.of(text) + "\n") }
 
     /// A result with colours of its own, in which the texts of others are clean already.
     static func screen(_ text: String) { output(text + "\n") }
@@ -31,7 +31,7 @@ enum Console {
     }
 
     /// What a person may want to know, in whole lines; a terminal does not obey what stands in them.
-    static func note(_ text: String) { write(VisibleText.of(text) + "\n") }
+    static func note(_ text: String) { write(TerminalSafeText.of(text) + "\n") }
 
     /// Characters for standard error as they are.
     /// A terminal that is gone must not end a run.
@@ -80,14 +80,14 @@ enum Console {
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         let text = String(decoding: try encoder.encode(value), as: UTF8.self)
         // Only texts in it can have such characters, and there JSON has another form for them.
-        let isPlain = text.unicodeScalars.allSatisfy { $0 == "\n" || !VisibleText.isControl($0) }
+        let isPlain = text.unicodeScalars.allSatisfy { $0 == "\n" || !TerminalSafeText.isControl($0) }
         return isPlain ? text : text.unicodeScalars.map(escaped).joined()
     }
 }
 
 extension Console {
     private static func escaped(_ scalar: Unicode.Scalar) -> String {
-        if scalar == "\n" || !VisibleText.isControl(scalar) { return String(scalar) }
+        if scalar == "\n" || !TerminalSafeText.isControl(scalar) { return String(scalar) }
         let digits = String(scalar.value, radix: 16)
         return "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
     }

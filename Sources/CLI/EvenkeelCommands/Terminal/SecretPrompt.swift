@@ -18,11 +18,11 @@ enum SecretPrompt {
             // Asked once nothing shows any more, and nothing that is typed from now on is thrown away.
             Console.write("\(what), not shown: ")
             defer { Console.write("\n") }
-            var line = SecretLine()
+            var line = SecretLineEditor()
             var byte: UInt8 = 0
             while line.end == nil, read(0, &byte, 1) == 1 { line.take(byte) }
             if line.end == .interrupted {
-                throw CommandFailure("interrupted: nothing was changed", code: .interrupted)
+                throw CommandError("interrupted: nothing was changed", code: .interrupted)
             }
             return line.text
         }
@@ -31,11 +31,11 @@ enum SecretPrompt {
     /// Ctrl-C comes as a character too: a signal would end the program before the terminal is as it was.
     private static func withSilentTerminal<Value>(_ body: () throws -> Value) throws -> Value {
         var before = termios()
-        guard tcgetattr(0, &before) == 0 else { throw CommandFailure("the terminal cannot be set: use --input-file") }
+        guard tcgetattr(0, &before) == 0 else { throw CommandError("the terminal cannot be set: use --input-file") }
         var silent = before
         silent.c_lflag &= ~tcflag_t(ECHO | ICANON | ISIG)
         guard tcsetattr(0, TCSAFLUSH, &silent) == 0 else {
-            throw CommandFailure("the terminal cannot be set: use --input-file")
+            throw CommandError("the terminal cannot be set: use --input-file")
         }
         defer { _ = tcsetattr(0, TCSAFLUSH, &before) }
         return try body()
@@ -43,11 +43,11 @@ enum SecretPrompt {
 }
 
 /// A line as it is typed, byte by byte.
-struct SecretLine: Hashable, Sendable {
-    enum End: Hashable, Sendable { case complete, interrupted }
+struct SecretLineEditor: Hashable, Sendable {
+    enum EndReason: Hashable, Sendable { case complete, interrupted }
 
     private var bytes: [UInt8] = []
-    private(set) var end: End?
+    private(set) var end: EndReason?
 
     var text: String { String(decoding: bytes, as: UTF8.self) }
 

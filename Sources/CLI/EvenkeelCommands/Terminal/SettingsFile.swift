@@ -7,12 +7,12 @@ enum SettingsFile {
     ///
     /// - Throws: ``Ports/Objection`` where others may write it, or where it belongs to somebody else, as ssh does with its own.
     static func trustedText(of path: String) throws -> String? {
-        guard let data = try GivenFile.contents(of: path) else { return nil }
+        guard let data = try UserInputFile.contents(of: path) else { return nil }
         var status = stat()
         if stat(path, &status) == 0, let flaw = flaw(of: status) {
-            throw Objection("\(path): \(flaw), and it can name commands that run here: \(fix(status, path))")
+            throw UserError("\(path): \(flaw), and it can name commands that run here: \(fix(status, path))")
         }
-        return try WrittenText.decode(data, of: path)
+        return try TextFileDecoder.decode(data, of: path)
     }
 
     private static func flaw(of status: stat) -> String? {
@@ -27,7 +27,7 @@ enum SettingsFile {
 
     private static func fix(_ status: stat, _ path: String) -> String {
         owners.contains(status.st_uid)
-            ? "run chmod go-w \(ShellWords.quoted(path))" : "use a copy of your own, once you have read it"
+            ? "run chmod go-w \(ShellCommandText.quoted(path))" : "use a copy of your own, once you have read it"
     }
 
     /// Root, this user, and who has become root by sudo.

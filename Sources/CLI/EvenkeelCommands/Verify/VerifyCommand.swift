@@ -44,7 +44,7 @@ struct VerifyCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func validate() throws {
         if save != nil, names == nil {
@@ -53,22 +53,22 @@ struct VerifyCommand: AsyncParsableCommand {
     }
 
     /// With the names that the cluster has, which may be those of an anonymous snapshot.
-    private func source() throws -> PlanSource {
+    private func source() throws -> LoadedPlan {
         guard let names else {
-            return snapshot.cluster.isEmpty ? try PlanSource.readForRun(plan) : try PlanSource.read(plan)
+            return snapshot.cluster.isEmpty ? try LoadedPlan.readForRun(plan) : try LoadedPlan.read(plan)
         }
-        let source = try PlanSource.read(plan).restored(withNamesIn: names)
-        if let save { try ChosenFile(save).write(Data(source.text.utf8)) }
+        let source = try LoadedPlan.read(plan).restored(withNamesIn: names)
+        if let save { try UserOutputFile(save).write(Data(source.text.utf8)) }
         return source
     }
 
     func run() async throws {
-        try await Failures.reporting {
+        try await CommandErrorHandler.reporting {
             let plan = try source().plan
             let cluster = try await snapshot.read(try site.settings(), at: site).cluster
             let verifier = PlanVerifier(beforeRunOn: cluster, policy: plan.policy, campaign: plan.campaign)
-            let claims = verifier.brokenClaims(of: plan, at: SystemTime().now)
-            let verdict = PlanVerdict(claims, of: plan, named: self.plan)
+            let claims = verifier.brokenClaims(of: plan, at: MonotonicWallClock().now)
+            let verdict = VerifyCommandResult(claims, of: plan, named: self.plan)
             try Console.result(verdict, as: output, text: verdict.text(isVerbose: verbose))
             if !claims.isEmpty { throw ExitCode(ExitStatus.failed.rawValue) }
         }

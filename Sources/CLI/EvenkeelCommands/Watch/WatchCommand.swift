@@ -28,7 +28,7 @@ struct WatchCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup(title: "Cluster") var site: SiteOptions
+    @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     @Option(
         name: .customLong("state-dir"),
@@ -54,19 +54,24 @@ struct WatchCommand: AsyncParsableCommand {
     var quiet = false
 
     func run() async throws {
-        try await Failures.reporting {
-            let retention = try PeriodOptions.length(keep)
+        try await CommandErrorHandler.reporting {
+            let retention = try ReportPeriodOptions.length(keep)
             let server = try metrics.map(MetricsServer.init)
             let settings = try site.settings()
             try await site.withBackend(settings) { backend in
                 let cluster = await ClusterName(of: backend, settings)
                 let journal = try StateFolder.file(state: state, cluster: cluster)
-                let page = MetricsPage(journal: journal, cluster: cluster.name, config: site.config, time: SystemTime())
-                let path = ObservationFile.path(beside: journal)
+                let page = CachedAvailabilityMetrics(
+                    journal: journal,
+                    cluster: cluster.name,
+                    config: site.config,
+                    time: MonotonicWallClock()
+                )
+                let path = ObservationDatabase.path(beside: journal)
                 let probes = try await probes(settings, backend, path)
                 if let promises = settings.promises {
-                    let file = try ObservationFile.open(path: path)
-                    try await file.note(promises: promises, at: SystemTime().now)
+                    let file = try ObservationDatabase.open(path: path)
+                    try await file.note(promises: promises, at: MonotonicWallClock().now)
                     try file.close()
                 }
                 try await watch(backend, path, retention, server, page, probes, cluster.identity)
@@ -76,15 +81,15 @@ struct WatchCommand: AsyncParsableCommand {
 
     /// The cluster is asked where the nodes are that probes go through.
     private func probes(
-        _ settings: SiteSettings,
-        _ backend: any Backend,
+        _ settings: Settings,
+        _ backend: any ClusterBackend,
         _ path: String
     ) async throws -> ActiveProbes {
         let needsCluster = settings.probes.contains(where: \.isActive)
         let cluster = needsCluster ? try await backend.snapshot() : Cluster(nodes: [])
         return try await ActiveProbes.open(
             settings,
-            try SSHAccess(settings, site),
+            try SSHAccessResolver(settings, site),
             in: cluster,
             on: backend,
             path: path
@@ -94,24 +99,24 @@ struct WatchCommand: AsyncParsableCommand {
     }
 
     private func watch(
-        _ backend: any Backend,
+        _ backend: any ClusterBackend,
         _ path: String,
         _ retention: Duration,
         _ server: MetricsServer?,
-        _ page: MetricsPage,
+        _ page: CachedAvailabilityMetrics,
         _ probes: ActiveProbes,
         _ identity: String?
     ) async throws {
-        let file = try ObservationFile.open(path: path)
+        let file = try ObservationDatabase.open(path: path)
         try StateFolder.claim(path, for: identity)
-        let lock = try WatchLock(observations: path)
+        let lock = try ObservationFileLock(observations: path)
         let isQuiet = quiet
-        let watcher = Watcher(
+        let watcher = HealthWatcher(
             control: backend,
             ask: { try await backend.confirmLiveState() },
-            shift: { SystemTime.shift },
+            shift: { MonotonicWallClock.shift },
             log: file,
-            time: SystemTime(),
+            time: MonotonicWallClock(),
             retention: retention
         ) { news in
             if !isQuiet { Console.note("evenkeel: \(Self.line(news, path))") }
@@ -129,15 +134,15 @@ struct WatchCommand: AsyncParsableCommand {
         _ = consume lock
     }
 
-    static func line(_ news: WatchNews, _ path: String) -> String {
+    static func line(_ news: HealthWatcherEvent, _ path: String) -> String {
         switch news {
         case .looking(let workloads, let nodes):
             "watching \(workloads.counted("workload")) and \(nodes.counted("node")), into \(path)"
         case .blind(let reason): "cannot watch the cluster, and retries: \(reason)"
-        case .leapt(let time): "the clock jumped by \(DurationLabel.text(time)): that time is a gap"
+        case .leapt(let time): "the clock jumped by \(DurationFormatter.text(time)): that time is a gap"
         case .clockSet(let shift):
             "this machine's clock was set \(shift < .zero ? "back" : "forward") by "
-                + "\(DurationLabel.text(shift < .zero ? .zero - shift : shift)): from now on the new time is recorded"
+                + "\(DurationFormatter.text(shift < .zero ? .zero - shift : shift)): from now on the new time is recorded"
         case .taken(let time):
             "\(path) already holds records from \(time.start) to \(time.end), as the clock was ahead earlier: they stay, and "
                 + "nothing new is recorded for that time"
@@ -146,7 +151,7 @@ struct WatchCommand: AsyncParsableCommand {
 }
 
 /// One watcher to a file; the kernel gives the lock back when its holder ends.
-private struct WatchLock: ~Copyable {
+private struct ObservationFileLock: ~Copyable {
     private let lock: RunLock
 
     init(observations path: String) throws {
@@ -154,7 +159,7 @@ private struct WatchLock: ~Copyable {
             lock = try RunLock(journal: path)
         } catch {
             DebugLog.dropped(error)
-            throw CommandFailure(
+            throw CommandError(
                 "\(path): another `evenkeel watch` records into it: stop that one, or name another --state-dir"
             )
         }

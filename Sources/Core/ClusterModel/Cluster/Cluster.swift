@@ -3,8 +3,8 @@ package struct Cluster: Hashable, Sendable {
     /// Sorted by name.
     package private(set) var nodes: [Node]
     /// Sorted by namespace and name.
-    package private(set) var pods: [Pod] { didSet { rows = PodRows() } }
-    private(set) var rows = PodRows()
+    package private(set) var pods: [Pod] { didSet { rows = SameTemplatePodIndexRanges() } }
+    private(set) var rows = SameTemplatePodIndexRanges()
     package private(set) var workloads: [WorkloadID: Workload]
     /// Sorted by namespace and name.
     package private(set) var budgets: [DisruptionBudget]
@@ -18,7 +18,7 @@ package struct Cluster: Hashable, Sendable {
     /// By node, and by the names of ``Volume/room(of:for:)``: the storage for volumes that come and go with their pods. What such
     /// volumes take is part of it, so it stays the same while pods move.
     package var storageRoom: [String: [String: Int64]] = [:]
-    package private(set) var devices: Devices
+    package private(set) var devices: DeviceInventory
     /// The labels of the namespaces by name.
     package private(set) var namespaces: [String: Labels]
     /// Nodes whose controller manager or scheduler leads at the moment, as far as it is known.
@@ -41,7 +41,7 @@ package struct Cluster: Hashable, Sendable {
     /// DaemonSets that can be reached from outside of the cluster through a Service.
     package var entrances: Set<WorkloadID> = []
     /// What was odd in the source, sorted by its text.
-    package private(set) var notes: [SourceNote]
+    package private(set) var notes: [SnapshotWarning]
     /// The version the API server states; nil in a snapshot without it.
     package var serverVersion: Version?
     /// The oldest version that any API server behaves as (`--emulated-version`); nil where all behave as their own.
@@ -62,8 +62,8 @@ package struct Cluster: Hashable, Sendable {
     /// Of MicroK8s.
     package static let dqlite = "dqlite"
     /// What its people call things.
-    package var terms = Terms()
-    package var evidence = UpgradeEvidence()
+    package var terms = OrchestratorWording()
+    package var evidence = PreUpgradeClusterFacts()
     /// When a kubelet has reported last: the cluster was read a few minutes later at most. Nil where no node says so.
     package var lastReport: Instant?
     /// When all names were replaced, so that the snapshot could leave its site; nil where they are the cluster's own.
@@ -71,9 +71,9 @@ package struct Cluster: Hashable, Sendable {
     /// Worked out before pods were left out; nil where all are there.
     var anchors: [NodeBoundService]?
     /// Likewise.
-    var quotaLoads: [String: [QuotaLoad]]?
+    var quotaLoads: [String: [QuotaUsage]]?
     /// Likewise.
-    var idlePrograms: [AbsentProgram]?
+    var idlePrograms: [UnavailableComponent]?
     /// By workload: the HorizontalPodAutoscaler that sets how many pods it has.
     package var autoscalers: [WorkloadID: String] = [:]
     /// What hangs on the address of a machine, by that address: volumes that it serves, and Services that are reached there.
@@ -88,11 +88,11 @@ package struct Cluster: Hashable, Sendable {
         budgets: [DisruptionBudget] = [],
         volumes: [Volume] = [],
         volumeLimits: [String: [String: Int]] = [:],
-        devices: Devices = Devices(),
+        devices: DeviceInventory = DeviceInventory(),
         namespaces: [String: Labels] = [:],
         leaders: Set<String> = [],
         missingKinds: Set<ObjectKind> = [],
-        notes: [SourceNote] = [],
+        notes: [SnapshotWarning] = [],
         serverVersion: Version? = nil
     ) {
         self.nodes = nodes.sorted { $0.name < $1.name }
@@ -107,7 +107,7 @@ package struct Cluster: Hashable, Sendable {
         self.missingKinds = missingKinds
         self.notes = notes.map { ($0, $0.message.description) }.sorted { $0.1 < $1.1 }.map(\.0)
         self.serverVersion = serverVersion
-        rows = PodRows(self.pods)
+        rows = SameTemplatePodIndexRanges(self.pods)
     }
 
     /// A big cluster's pods come in order, and must not be there twice.
@@ -156,7 +156,7 @@ package struct Cluster: Hashable, Sendable {
     package func withPods(_ pods: [Pod]) -> Cluster {
         var other = self
         other.pods = Self.inOrder(pods)
-        other.rows = PodRows(other.pods)
+        other.rows = SameTemplatePodIndexRanges(other.pods)
         return other
     }
 
@@ -193,7 +193,7 @@ extension Cluster {
     mutating func limitVolumes(on node: String, _ limits: [String: Int]) {
         volumeLimits[node] = limits.isEmpty ? nil : limits
     }
-    mutating func replace(_ devices: Devices) { self.devices = devices }
+    mutating func replace(_ devices: DeviceInventory) { self.devices = devices }
     mutating func replaceNamespace(_ name: String, labels: Labels) { namespaces[name] = labels }
     mutating func replace(_ workload: Workload) { workloads[workload.id] = workload }
 

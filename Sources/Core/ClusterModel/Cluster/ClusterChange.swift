@@ -12,7 +12,7 @@ package enum ClusterChange: Hashable, Sendable {
     case volumeGone(ClaimID)
     /// How many volumes of each driver a node attaches at most from now on.
     case volumeLimits(node: String, [String: Int])
-    case devices(Devices)
+    case devices(DeviceInventory)
     case namespace(String, labels: Labels)
     case namespaceGone(String)
     /// The nodes whose components lead from now on.

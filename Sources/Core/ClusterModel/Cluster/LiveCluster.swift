@@ -7,7 +7,7 @@ package struct LiveCluster: Sendable {
     /// By node, each list in the order of names; those without a node stand under the empty name.
     private var pods: [String: [Pod]] = [:]
     private var budgets: [String: [DisruptionBudget]] = [:]
-    private var selections: [BudgetID: Selection] = [:]
+    private var selections: [BudgetID: BudgetPodCounts] = [:]
     /// How many healthy pods each workload has, without those whose work has an end; none where it has no entry.
     package private(set) var healthyPods: [WorkloadID: Int] = [:]
     /// The pods of each workload that are not finished, those that are ending too.
@@ -26,7 +26,7 @@ package struct LiveCluster: Sendable {
     }
 
     /// The pods of a budget that are not finished.
-    fileprivate struct Selection: Sendable {
+    fileprivate struct BudgetPodCounts: Sendable {
         var healthy = 0
         /// Of each workload; nil is that of pods without one.
         var pods: [WorkloadID?: Int] = [:]
@@ -38,7 +38,7 @@ package struct LiveCluster: Sendable {
         picture = cluster
         for budget in cluster.budgets {
             budgets[budget.id.namespace, default: []].append(budget)
-            selections[budget.id] = Selection()
+            selections[budget.id] = BudgetPodCounts()
         }
         for pod in cluster.pods { settle(pod) }
     }
@@ -126,7 +126,7 @@ extension LiveCluster {
 
     /// The pods that the budget selects.
     package func count(under budget: DisruptionBudget) -> ReplicaCount {
-        let selection = selections[budget.id, default: Selection()]
+        let selection = selections[budget.id, default: BudgetPodCounts()]
         return selection.pods.reduce(into: ReplicaCount(wanted: 0, healthy: selection.healthy)) { count, entry in
             count.wanted += entry.key.flatMap { workloads[$0]?.replicas } ?? entry.value
             count.staying += entry.value - selection.ending[entry.key, default: 0]
@@ -138,7 +138,7 @@ extension LiveCluster {
     ///
     /// A budget may select only the pod that leads: the others of its workload are there all the same.
     package func surplus(under budget: DisruptionBudget) -> Int {
-        let selection = selections[budget.id, default: Selection()]
+        let selection = selections[budget.id, default: BudgetPodCounts()]
         return selection.pods.keys.reduce(0) { sum, key in
             guard let id = key, let replicas = workloads[id]?.replicas else {
                 return sum - selection.ending[key, default: 0]
@@ -204,7 +204,7 @@ extension LiveCluster {
             }
             if !pod.ready || pod.terminating, pod.id.ordinal != nil { note(pod.id, of: workload, isThere: sign > 0) }
         }
-        for budget in budgets(of: pod) { selections[budget.id, default: Selection()].add(pod, by: sign) }
+        for budget in budgets(of: pod) { selections[budget.id, default: BudgetPodCounts()].add(pod, by: sign) }
     }
 
     private mutating func note(_ pod: PodID, of workload: WorkloadID, isThere: Bool) {
@@ -242,13 +242,13 @@ extension LiveCluster {
     }
 
     private mutating func count(_ budget: DisruptionBudget) {
-        var selection = Selection()
+        var selection = BudgetPodCounts()
         for pod in picture.pods where !pod.isFinished && budget.selects(pod) { selection.add(pod, by: 1) }
         selections[budget.id] = selection
     }
 }
 
-extension LiveCluster.Selection {
+extension LiveCluster.BudgetPodCounts {
     fileprivate mutating func add(_ pod: Pod, by sign: Int) {
         if pod.isHealthy { healthy += sign }
         let count = pods[pod.workload, default: 0] + sign

@@ -20,13 +20,13 @@ struct UnavailableWebhook: Sendable {
     }
 
     /// Nil for a pod that can be created without an answer, as far as anybody can tell.
-    func refusal(of pod: Pod) -> Caveat? {
+    func refusal(of pod: Pod) -> EvictionRisk? {
         let labels = namespaces[pod.id.namespace]
         let known = webhooks.filter { labels != nil || $0.namespaceSelector.isEmpty }
         let creation = known.filter { $0.judges(pod, inNamespaceWith: labels ?? [:]) }
         let judges = creation + known.filter { $0.judgesEviction(of: pod, inNamespaceWith: labels ?? [:]) }
         guard let first = judges.first else { return nil }
-        let what: Message = creation.isEmpty ? "its eviction" : "such new pods"
+        let what: LocalizableMessage = creation.isEmpty ? "its eviction" : "such new pods"
         let configurations = Set(judges.map(\.configuration)).sorted().joined(separator: " ")
         return .forbidden(
             why: "the API server refuses \(what), as the webhook \(first.name) must not fail, and \(reason)",
@@ -34,7 +34,7 @@ struct UnavailableWebhook: Sendable {
         )
     }
 
-    private var reason: Message {
+    private var reason: LocalizableMessage {
         switch cause {
         case .isGone: "its Service \(id) does not exist"
         case .rests(let workload): "\(workload) behind it has 0 replicas"
@@ -42,7 +42,7 @@ struct UnavailableWebhook: Sendable {
         }
     }
 
-    private var remedy: Message {
+    private var remedy: LocalizableMessage {
         switch cause {
         case .isGone: "install again what belongs to the Service \(id)"
         case .rests(let workload): "scale \(workload) up"

@@ -11,7 +11,7 @@ package struct ControlPlane: Hashable, Sendable {
         /// Other nodes have such a pod, and this one has none.
         case missing
         /// Its node says that it does not count for the majority.
-        case withoutVote(VoteFault)
+        case withoutVote(EtcdVoteProblem)
     }
 
     /// API servers by node.
@@ -34,7 +34,7 @@ extension ControlPlane {
         var servers = Set(pods.servers.keys)
         var told: Set<String> = []
         var withoutEtcd: Set<String> = []
-        var faults: [String: VoteFault] = [:]
+        var faults: [String: EtcdVoteProblem] = [:]
         for node in cluster.nodes {
             let roles = node.statedRoles
             if roles.contains(.server) || node.isHost(in: cluster.apiHosts) { servers.insert(node.name) }

@@ -1,9 +1,9 @@
 /// Why an operator does not lift its budget.
-package enum Holdup: Hashable, Sendable {
+package enum OperatorPDBBlockReason: Hashable, Sendable {
     /// This pod is not healthy.
     case pod(PodID)
     /// The operator itself is not at work.
-    case program(AbsentProgram)
+    case program(UnavailableComponent)
 }
 
 extension Cluster {
@@ -11,7 +11,8 @@ extension Cluster {
     /// does, or the operator repairs its data first. Nil if the operator allows evictions.
     ///
     /// - Parameter absent: the cluster's programs that are not at work.
-    package func holdup(of budget: DisruptionBudget, without absent: [AbsentProgram]) -> Holdup? {
+    package func holdup(of budget: DisruptionBudget, without absent: [UnavailableComponent]) -> OperatorPDBBlockReason?
+    {
         guard let keeper = budget.keeper else { return nil }
         if let program = absent.first(where: { $0.program.lifts(budgetsOf: keeper.name) }) { return .program(program) }
         guard keeper.peers != nil || keeper.companions != nil else { return nil }

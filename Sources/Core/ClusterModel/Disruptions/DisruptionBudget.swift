@@ -92,31 +92,31 @@ package struct DisruptionBudget: Hashable, Sendable {
 
     /// An operator whose own the budget is: where its rule lets nothing go, it lifts it, or moves the work, by itself once a
     /// node is cordoned.
-    package struct Keeper: Hashable, Sendable {
+    package struct ManagingOperator: Hashable, Sendable {
         package var name: String
         /// What it does, as a sentence about it.
-        package var deed: Message
+        package var deed: LocalizableMessage
         /// Selects all pods that the work can move among; with one alone it has nowhere to go. Nil where that is no matter.
         package var peers: LabelSelector?
         /// Selects pods that must all be healthy, on other nodes, before it lets another node go. Nil where that is no matter.
         package var companions: LabelSelector?
         /// What helps where the work has nowhere to go: it writes back whatever somebody changes in the budget itself.
-        package var wayOut: Message?
+        package var wayOut: LocalizableMessage?
         /// It lets all pods of a node go together where the budget counts them one by one.
         package var letsNodesGo: Bool
         /// When it lifts the budget, whatever becomes of nodes: somebody has to wait for that. Nil where a cordon is enough.
-        package var condition: Message?
+        package var condition: LocalizableMessage?
         /// It moves the work while that goes on, so nobody misses it, and both nodes write to its volumes for a moment.
         package var movesWhileRunning: Bool
 
         package init(
             name: String,
-            deed: Message,
+            deed: LocalizableMessage,
             peers: LabelSelector? = nil,
             companions: LabelSelector? = nil,
-            wayOut: Message? = nil,
+            wayOut: LocalizableMessage? = nil,
             letsNodesGo: Bool = false,
-            condition: Message? = nil,
+            condition: LocalizableMessage? = nil,
             movesWhileRunning: Bool = false
         ) {
             self.name = name
@@ -136,7 +136,7 @@ package struct DisruptionBudget: Hashable, Sendable {
     package var rule: Rule
     package var unhealthyPodEviction: UnhealthyPodEviction
     package var status: Status?
-    package var keeper: Keeper?
+    package var keeper: ManagingOperator?
     /// What manages it, and takes changes of it back.
     package var owner: OwnerReference?
 
@@ -146,7 +146,7 @@ package struct DisruptionBudget: Hashable, Sendable {
         rule: Rule,
         unhealthyPodEviction: UnhealthyPodEviction = .ifHealthyBudget,
         status: Status? = nil,
-        keeper: Keeper? = nil
+        keeper: ManagingOperator? = nil
     ) {
         self.keeper = keeper
         self.id = id

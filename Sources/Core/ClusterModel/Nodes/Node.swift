@@ -1,7 +1,7 @@
 /// A machine of the cluster, as its API reports it.
 package struct Node: Hashable, Sendable {
     /// Always one. Behind one reference, as a pod's facts are: planners copy nodes by the hundred thousand.
-    private var facts: [NodeFacts]
+    private var facts: [NodeStorage]
 
     package var name: String {
         get { facts[0].name }
@@ -100,7 +100,7 @@ package struct Node: Hashable, Sendable {
     /// The release of Linux that it runs.
     package var kernel: Version? { Version(kernelVersion) }
     /// Who else is at work on it, by what is written on the node itself.
-    package var foreignWork: ForeignWork? {
+    package var foreignWork: ExternalMaintenance? {
         get { facts[0].foreignWork }
         _modify { yield &facts[0].foreignWork }
     }
@@ -115,7 +115,7 @@ package struct Node: Hashable, Sendable {
         _modify { yield &facts[0].showsMaintenance }
     }
     /// Why its member of etcd does not count, as far as the node's own conditions tell.
-    package var voteFault: VoteFault? {
+    package var voteFault: EtcdVoteProblem? {
         get { facts[0].voteFault }
         _modify { yield &facts[0].voteFault }
     }
@@ -155,7 +155,7 @@ package struct Node: Hashable, Sendable {
         address: String? = nil
     ) {
         facts = [
-            NodeFacts(
+            NodeStorage(
                 name: name,
                 uid: uid,
                 resourceVersion: resourceVersion,
@@ -188,7 +188,7 @@ package struct Node: Hashable, Sendable {
 }
 
 /// What is known of one machine; see `Node`.
-private struct NodeFacts: Hashable, Sendable {
+private struct NodeStorage: Hashable, Sendable {
     var name: String
     var uid: String
     var resourceVersion: String
@@ -201,18 +201,18 @@ private struct NodeFacts: Hashable, Sendable {
     var kubeletVersion: Version?
     var bootID: String
     var machineID: String = ""
-    var notReadyMessage = Uncompared<String?>(value: nil)
-    var notReadySince = Uncompared<Instant?>(value: nil)
-    var heartbeat = Uncompared<Instant?>(value: nil)
+    var notReadyMessage = ExcludedFromEquatable<String?>(value: nil)
+    var notReadySince = ExcludedFromEquatable<Instant?>(value: nil)
+    var heartbeat = ExcludedFromEquatable<Instant?>(value: nil)
     var address: String?
     var addresses: Set<String> = []
     var containerRuntime: String = ""
     var systemImage: String = ""
     var kernelVersion: String = ""
-    var foreignWork: ForeignWork?
+    var foreignWork: ExternalMaintenance?
     var isKeptFromScaleDown: Bool = false
     var showsMaintenance: Bool = false
-    var voteFault: VoteFault?
+    var voteFault: EtcdVoteProblem?
     var attachedVolumes: Int = 0
     var features: Set<String> = []
     var limits: Set<String> = []
@@ -220,7 +220,7 @@ private struct NodeFacts: Hashable, Sendable {
 }
 
 /// A value that never makes the things that hold it unequal.
-private struct Uncompared<Value: Sendable>: Hashable, Sendable {
+private struct ExcludedFromEquatable<Value: Sendable>: Hashable, Sendable {
     var value: Value
 
     static func == (left: Self, right: Self) -> Bool { true }

@@ -32,12 +32,12 @@ package struct Toleration: Hashable, Sendable {
     /// Nil tolerates every effect.
     package var effect: Taint.Effect?
     /// Where not nil, the taint's value must be a number that is smaller or larger than `value`.
-    package var order: Order?
+    package var order: Comparison?
     /// False where it holds for some seconds only (`tolerationSeconds`): then the pod is evicted.
     package var lasts: Bool
 
     /// How a taint's value must stand to a toleration's.
-    package enum Order: String, Hashable, Sendable {
+    package enum Comparison: String, Hashable, Sendable {
         case less = "Lt"
         case greater = "Gt"
     }
@@ -47,7 +47,7 @@ package struct Toleration: Hashable, Sendable {
         exists: Bool,
         value: String = "",
         effect: Taint.Effect? = nil,
-        order: Order? = nil,
+        order: Comparison? = nil,
         lasts: Bool = true
     ) {
         self.key = key

@@ -107,7 +107,7 @@ extension Resources {
     ///
     /// - Returns: false where the quantity cannot be read.
     package mutating func set(_ name: String, quantity: String) -> Bool {
-        let amount = name == "cpu" ? Quantity.milli(quantity) : Quantity.units(quantity)
+        let amount = name == "cpu" ? QuantityParser.milli(quantity) : QuantityParser.units(quantity)
         guard let amount else { return false }
         switch name {
         case "cpu": cpu = amount

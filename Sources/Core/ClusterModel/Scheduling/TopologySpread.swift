@@ -1,7 +1,7 @@
 /// A topology spread constraint that forbids (`whenUnsatisfiable: DoNotSchedule`); softer ones are not kept.
 package struct TopologySpread: Hashable, Sendable {
     /// Whether nodes that a pod could not use count as domains.
-    package enum NodeInclusion: String, Hashable, Sendable {
+    package enum NodeInclusionPolicy: String, Hashable, Sendable {
         case honor = "Honor"
         case ignore = "Ignore"
     }
@@ -13,16 +13,16 @@ package struct TopologySpread: Hashable, Sendable {
     package var selector: LabelSelector?
     /// With fewer domains than this, the emptiest one counts as having no pods.
     package var minDomains: Int?
-    package var nodeAffinityPolicy: NodeInclusion
-    package var nodeTaintsPolicy: NodeInclusion
+    package var nodeAffinityPolicy: NodeInclusionPolicy
+    package var nodeTaintsPolicy: NodeInclusionPolicy
 
     package init(
         maxSkew: Int,
         topologyKey: String,
         selector: LabelSelector?,
         minDomains: Int? = nil,
-        nodeAffinityPolicy: NodeInclusion = .honor,
-        nodeTaintsPolicy: NodeInclusion = .ignore
+        nodeAffinityPolicy: NodeInclusionPolicy = .honor,
+        nodeTaintsPolicy: NodeInclusionPolicy = .ignore
     ) {
         self.maxSkew = maxSkew
         self.topologyKey = topologyKey

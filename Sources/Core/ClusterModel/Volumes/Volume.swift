@@ -13,7 +13,7 @@ package struct Volume: Hashable, Sendable {
     }
 
     /// The storage keeps the node in service on which it lies.
-    package enum OnlyReplica: Hashable, Sendable {
+    package enum SingleReplicaLocation: Hashable, Sendable {
         /// On some node of the cluster.
         case anywhere
         /// On the node where its pod runs, and the pod can run nowhere else.
@@ -21,7 +21,7 @@ package struct Volume: Hashable, Sendable {
     }
 
     /// What somebody has deleted, though a pod still uses it.
-    package enum Deletion: Hashable, Sendable {
+    package enum PendingDeletion: Hashable, Sendable {
         /// The claim: it goes when no pod uses it any more, and mostly takes its data along.
         case claim
         /// The persistent volume: once the pod has left, no node attaches it again.
@@ -43,12 +43,12 @@ package struct Volume: Hashable, Sendable {
     /// The driver that attaches it to nodes; nil where none does, or nobody says which.
     package var driver: String?
     /// Where the only copy of its data lies; nil where there are several, or nobody says.
-    package var onlyReplica: OnlyReplica?
+    package var onlyReplica: SingleReplicaLocation?
     /// How many copies of its data Longhorn was told to keep, each on a node of its own; nil for other volumes.
     package var replicas: Int?
     /// Several nodes may write to it at a time, as far as its claim says (`ReadWriteMany`).
     package var isForManyNodes = true
-    package var deletion: Deletion?
+    package var deletion: PendingDeletion?
     /// If it is still to be made: the room that it needs then of its node, by what ``room(of:for:)`` calls it. Empty where nobody
     /// reports what there is.
     package var newRoom: [String: Int64] = [:]

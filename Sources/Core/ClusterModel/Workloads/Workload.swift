@@ -51,9 +51,9 @@ package struct Workload: Hashable, Sendable {
     /// What its pods would have; known only of one that is to have none at present.
     package var restingLabels: Labels?
     /// Of a StatefulSet whose pods may come back in another revision.
-    package var revisions: Revisions?
+    package var revisions: StatefulSetRevisions?
     /// Of a Job that takes an evicted pod for a failed one.
-    package var jobFailures: JobFailures?
+    package var jobFailures: JobFailureCount?
 
     /// Asks for that: on a Deployment, or as a label on a service of Docker Swarm.
     package static let moveAnnotation = "evenkeel.io/move"

@@ -2,36 +2,36 @@
 ///
 /// An earlier wave that is forbidden has `rule` and `why`; one that is not has `cost`, where it was reckoned.
 package struct ExplanationFile: Hashable, Sendable, Encodable {
-    struct PlaceEntry: Hashable, Encodable {
+    struct AssignedWaveEntry: Hashable, Encodable {
         var wave: Int
         var version: String?
         var reason: String
-        var earlier: [AlternativeEntry]
+        var earlier: [EarlierWaveEntry]
     }
 
-    struct AlternativeEntry: Hashable, Encodable {
+    struct EarlierWaveEntry: Hashable, Encodable {
         var wave: Int
         var possible: Bool
-        var rule: NodeExplanation.NodeInclusionPolicies?
+        var rule: NodeExplanation.BlockingRule?
         var why: String?
-        var cost: NodeExplanation.Cost?
+        var cost: NodeExplanation.PlanCostIncrease?
     }
 
     private let apiVersion = "evenkeel/v1"
     private let kind = "Explanation"
     private var node: String
-    private var waves: [PlaceEntry]
+    private var waves: [AssignedWaveEntry]
     private var findings: [FindingEntry]
     private var passedOver: String?
 
     package init(_ explanation: NodeExplanation) {
         node = explanation.node
         waves = explanation.places.map { place in
-            PlaceEntry(
+            AssignedWaveEntry(
                 wave: place.wave,
                 version: place.version.map { "\($0)" },
                 reason: place.reason,
-                earlier: place.earlier.map(AlternativeEntry.init)
+                earlier: place.earlier.map(EarlierWaveEntry.init)
             )
         }
         findings = explanation.findings.map(FindingEntry.init)
@@ -39,8 +39,8 @@ package struct ExplanationFile: Hashable, Sendable, Encodable {
     }
 }
 
-extension ExplanationFile.AlternativeEntry {
-    fileprivate init(_ alternative: NodeExplanation.Alternative) {
+extension ExplanationFile.EarlierWaveEntry {
+    fileprivate init(_ alternative: NodeExplanation.EarlierWave) {
         wave = alternative.wave
         switch alternative.verdict {
         case .forbidden(let ground, let reason):

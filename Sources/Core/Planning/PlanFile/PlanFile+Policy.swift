@@ -38,7 +38,7 @@ struct PolicyEntry: Hashable, Codable {
     var rebalance: Bool?
     var waivers: [WaiverEntry]?
 
-    init(_ policy: Policy) {
+    init(_ policy: MaintenancePolicy) {
         maxOut = "\(policy.maxOut)"
         perZone = policy.perZone.map { "\($0)" }
         if !policy.pools.isEmpty {
@@ -54,8 +54,8 @@ struct PolicyEntry: Hashable, Codable {
         if !policy.waivers.isEmpty { waivers = policy.waivers.map(WaiverEntry.init) }
     }
 
-    func policy() throws(PlanFileError) -> Policy {
-        Policy(
+    func policy() throws(PlanFileError) -> MaintenancePolicy {
+        MaintenancePolicy(
             maxOut: try readLimit(maxOut, at: "policy.maxOut"),
             perZone: try readOptionalLimit(perZone, at: "policy.perZone"),
             pools: try readPools(),
@@ -69,23 +69,25 @@ struct PolicyEntry: Hashable, Codable {
         )
     }
 
-    private func readPools() throws(PlanFileError) -> [PoolLimit] {
-        var limits: [PoolLimit] = []
+    private func readPools() throws(PlanFileError) -> [NodePoolMaxUnavailable] {
+        var limits: [NodePoolMaxUnavailable] = []
         for (index, pool) in (pools ?? []).enumerated() {
             let place = "policy.pools[\(index)]"
             let selector = try pool.selector.selector(at: "\(place).selector")
-            limits.append(PoolLimit(selector: selector, maxOut: try readLimit(pool.maxOut, at: "\(place).maxOut")))
+            limits.append(
+                NodePoolMaxUnavailable(selector: selector, maxOut: try readLimit(pool.maxOut, at: "\(place).maxOut"))
+            )
         }
         return limits
     }
 
-    private func readCanary() throws(PlanFileError) -> Canary? {
+    private func readCanary() throws(PlanFileError) -> CanaryPolicy? {
         guard let canary else { return nil }
         if canary.nodes < 1 {
             throw .value(at: "policy.canary.nodes", found: "\(canary.nodes)", expected: "a number from 1 on")
         }
         let soak = try readSeconds(canary.soakSeconds, at: "policy.canary.soakSeconds")
-        return Canary(nodes: canary.nodes, soak: soak)
+        return CanaryPolicy(nodes: canary.nodes, soak: soak)
     }
 
     private func readJobs() throws(PlanFileError) -> JobPolicy {

@@ -25,7 +25,7 @@ struct WaveEntry: Hashable, Codable {
     var isCanary: Bool?
     var reason: String
 
-    init(_ wave: Wave, moves: [Move]) {
+    init(_ wave: Wave, moves: [PlannedMove]) {
         number = wave.number
         rounds = wave.rounds
         nodes = wave.nodes
@@ -55,10 +55,10 @@ struct WaveEntry: Hashable, Codable {
         for (key, value) in [("number", number), ("rounds", rounds)] where !(1...1_000_000).contains(value) {
             throw .value(at: "\(place).\(key)", found: "\(value)", expected: "a number from 1 to 1000000")
         }
-        var moves: [Move] = []
+        var moves: [PlannedMove] = []
         for (index, move) in self.moves.enumerated() {
             let pod = try podID(move.pod, at: "\(place).moves[\(index)].pod")
-            moves.append(Move(pod: pod, from: move.from, to: move.to))
+            moves.append(PlannedMove(pod: pod, from: move.from, to: move.to))
         }
         return Wave(
             number: number,
@@ -66,7 +66,12 @@ struct WaveEntry: Hashable, Codable {
             nodes: nodes,
             moves: moves,
             budgets: budgets.map {
-                BudgetUse(budget: $0.budget, evictions: $0.evictions, allowed: $0.allowed, isDefault: $0.isDefault)
+                WaveDisruptionBudgetUsage(
+                    budget: $0.budget,
+                    evictions: $0.evictions,
+                    allowed: $0.allowed,
+                    isDefault: $0.isDefault
+                )
             },
             version: try readVersion(at: place),
             isCanary: isCanary ?? false,
@@ -99,7 +104,7 @@ struct FindingEntry: Hashable, Codable {
     /// How long the workload is down.
     var outage: String?
     /// A row of the table of releases.
-    var fact: FactReference?
+    var fact: ReleaseChangeID?
     /// The control-plane nodes that its node waits for.
     var waitsFor: [String]?
     var message: String
@@ -140,10 +145,10 @@ struct FindingEntry: Hashable, Codable {
             pods: pods,
             subject: subject,
             workload: workload.flatMap { WorkloadID($0) },
-            outage: outage.map { Message($0) },
+            outage: outage.map { LocalizableMessage($0) },
             fact: fact,
-            message: Message(stored: message, naming: names),
-            fix: Message(stored: fix, naming: names)
+            message: LocalizableMessage(stored: message, naming: names),
+            fix: LocalizableMessage(stored: fix, naming: names)
         )
         finding.waitsFor = waitsFor ?? []
         if let pod { finding.pod = try podID(pod, at: "\(place).pod") }

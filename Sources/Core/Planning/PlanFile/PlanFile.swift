@@ -13,21 +13,21 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var createdAt: Instant
     private var namesReplacedAt: Instant?
     private var nodeUIDs: [String: String]?
-    private var campaign: CampaignEntry
+    private var campaign: PlanRequestEntry
     private var policy: PolicyEntry
     private var playbook: AttachedPlaybook?
     private var waves: [WaveEntry]
     private var findings: [FindingEntry]
-    private var bounds: Bounds
+    private var bounds: PlanCostLowerBounds
     private var estimate: TimeEstimate?
-    private var totals: Totals
+    private var totals: PlanTotals
 
     /// - Parameter hasMoves: false leaves `moves` empty, for a writer that adds them itself.
     package init(_ plan: Plan, hasMoves: Bool = true) {
         createdAt = plan.createdAt
         namesReplacedAt = plan.namesReplacedAt
         nodeUIDs = plan.nodeUIDs.isEmpty ? nil : plan.nodeUIDs
-        campaign = CampaignEntry(plan.campaign)
+        campaign = PlanRequestEntry(plan.campaign)
         policy = PolicyEntry(plan.policy)
         playbook = plan.playbook
         waves = plan.waves.map { WaveEntry($0, moves: hasMoves ? $0.moves : []) }
@@ -64,18 +64,19 @@ package struct PlanFile: Hashable, Sendable, Codable {
         createdAt = try container.decode(Instant.self, forKey: .createdAt)
         namesReplacedAt = try container.decodeIfPresent(Instant.self, forKey: .namesReplacedAt)
         nodeUIDs = try container.decodeIfPresent([String: String].self, forKey: .nodeUIDs)
-        campaign = try container.decode(CampaignEntry.self, forKey: .campaign)
+        campaign = try container.decode(PlanRequestEntry.self, forKey: .campaign)
         policy = try container.decode(PolicyEntry.self, forKey: .policy)
         playbook = try container.decodeIfPresent(AttachedPlaybook.self, forKey: .playbook)
         waves = try container.decode([WaveEntry].self, forKey: .waves)
         findings = try container.decodeIfPresent([FindingEntry].self, forKey: .findings) ?? []
         // In a plan that somebody has written these may be missing: they claim nothing.
         bounds =
-            try container.decodeIfPresent(Bounds.self, forKey: .bounds) ?? Bounds(waves: 0, rounds: 0, evictions: 0)
+            try container.decodeIfPresent(PlanCostLowerBounds.self, forKey: .bounds)
+            ?? PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
         estimate = try container.decodeIfPresent(TimeEstimate.self, forKey: .estimate)
         totals =
-            try container.decodeIfPresent(Totals.self, forKey: .totals)
-            ?? Totals(waves: waves.count, rounds: 0, evictions: 0, nodes: 0)
+            try container.decodeIfPresent(PlanTotals.self, forKey: .totals)
+            ?? PlanTotals(waves: waves.count, rounds: 0, evictions: 0, nodes: 0)
     }
 
     package func encode(to encoder: any Encoder) throws {

@@ -4,7 +4,7 @@ extension DurationEstimates {
     /// What a run takes that starts each node as soon as a place is free, in groups of waves that may overlap.
     func overlap(of plan: Plan, lasting times: [TimeEstimate], in cluster: Cluster) -> TimeEstimate {
         let steps = steps(of: plan)
-        let slow = SlowPods(in: cluster, drainLimit: drainLimit)
+        let slow = LongGracePeriods(in: cluster, drainLimit: drainLimit)
         let controlPlane = cluster.controlPlane
         var total = TimeEstimate.zero
         var group: [(wave: Wave, time: TimeEstimate)] = []
@@ -29,9 +29,9 @@ extension DurationEstimates {
     /// never takes longer than the waves one after another.
     private func sharing(
         _ group: [(wave: Wave, time: TimeEstimate)],
-        _ policy: Policy,
+        _ policy: MaintenancePolicy,
         in cluster: Cluster,
-        _ slow: SlowPods
+        _ slow: LongGracePeriods
     ) -> TimeEstimate {
         let nodes = group.flatMap { wave, _ in
             // A node that would only wait for the rounds of others leaves later.

@@ -68,9 +68,9 @@ package struct DurationEstimates: Hashable, Sendable {
         return waves(of: plan, policy: policy, in: cluster)
     }
 
-    private func waves(of plan: Plan, policy: Policy, in cluster: Cluster) -> [TimeEstimate] {
+    private func waves(of plan: Plan, policy: MaintenancePolicy, in cluster: Cluster) -> [TimeEstimate] {
         let steps = steps(of: plan)
-        let slow = SlowPods(in: cluster, drainLimit: drainLimit)
+        let slow = LongGracePeriods(in: cluster, drainLimit: drainLimit)
         return plan.waves.map { steps.estimate(of: $0, policy: policy, in: cluster, slow: slow) }
     }
 
@@ -86,9 +86,9 @@ package struct DurationEstimates: Hashable, Sendable {
 
     func estimate(
         of wave: Wave,
-        policy: Policy,
+        policy: MaintenancePolicy,
         in cluster: Cluster,
-        slow: SlowPods = SlowPods()
+        slow: LongGracePeriods = LongGracePeriods()
     ) -> TimeEstimate {
         let services = wave.nodes.map(service(of:))
         let slowest = TimeEstimate(low: services.map(\.low).max() ?? 0, high: services.map(\.high).max() ?? 0)
@@ -100,7 +100,7 @@ package struct DurationEstimates: Hashable, Sendable {
     func service(of node: String) -> TimeEstimate { serviceByNode[node] ?? service }
 
     /// From the first eviction until the wave's nodes are empty.
-    func drain(of wave: Wave, policy: Policy, in cluster: Cluster, slow: SlowPods) -> TimeEstimate {
+    func drain(of wave: Wave, policy: MaintenancePolicy, in cluster: Cluster, slow: LongGracePeriods) -> TimeEstimate {
         var round = round
         round.high = max(round.high, wave.moves.lazy.compactMap { slow.leaving[$0.pod] }.max() ?? 0)
         var drains = wave.moves.isEmpty ? .zero : round * wave.rounds
@@ -109,7 +109,7 @@ package struct DurationEstimates: Hashable, Sendable {
     }
 
     /// Jobs may end at once, or use up the whole time that they are given.
-    private func jobs(of wave: Wave, policy: Policy, in cluster: Cluster) -> TimeEstimate {
+    private func jobs(of wave: Wave, policy: MaintenancePolicy, in cluster: Cluster) -> TimeEstimate {
         guard case .wait(let limit) = policy.jobs else { return .zero }
         let hasJobs = wave.moves.contains { cluster.pod($0.pod)?.isBatch == true }
         return TimeEstimate(low: 0, high: hasJobs ? limit.seconds : 0)
@@ -117,7 +117,7 @@ package struct DurationEstimates: Hashable, Sendable {
 }
 
 /// Pods that may take longer to end than the 30 seconds that are part of a round; in seconds.
-struct SlowPods {
+struct LongGracePeriods {
     private(set) var leaving: [PodID: Double] = [:]
     /// By node: the longest of those that are ending already.
     private(set) var ending: [String: Double] = [:]

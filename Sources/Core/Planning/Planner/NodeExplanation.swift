@@ -3,28 +3,28 @@ package import ClusterModel
 /// Why a node is where it is in a plan.
 package struct NodeExplanation: Hashable, Sendable {
     /// A wave in which the node leaves, and what speaks against the waves before it.
-    package struct Place: Hashable, Sendable {
+    package struct AssignedWave: Hashable, Sendable {
         package var wave: Int
         package var version: Version?
         package var reason: String
         /// By wave, from the first one that the node could have been in.
-        package var earlier: [Alternative]
+        package var earlier: [EarlierWave]
     }
 
     /// An earlier wave.
-    package struct Alternative: Hashable, Sendable {
+    package struct EarlierWave: Hashable, Sendable {
         package var wave: Int
         package var verdict: Verdict
     }
 
     package enum Verdict: Hashable, Sendable {
-        case forbidden(by: NodeInclusionPolicies, why: String)
+        case forbidden(by: BlockingRule, why: String)
         /// The node could have left then; what the whole plan would take more, where that was reckoned.
-        case possible(Cost?)
+        case possible(PlanCostIncrease?)
     }
 
     /// What kind of rule forbids an earlier wave.
-    package enum NodeInclusionPolicies: String, Hashable, Sendable, Codable {
+    package enum BlockingRule: String, Hashable, Sendable, Codable {
         case version
         case canary
         case maxOut = "max-out"
@@ -36,7 +36,7 @@ package struct NodeExplanation: Hashable, Sendable {
         case other
     }
 
-    package struct Cost: Hashable, Sendable, Codable {
+    package struct PlanCostIncrease: Hashable, Sendable, Codable {
         package var waves: Int
         package var rounds: Int
         package var evictions: Int
@@ -45,7 +45,7 @@ package struct NodeExplanation: Hashable, Sendable {
     }
 
     package var node: String
-    package var places: [Place]
+    package var places: [AssignedWave]
     /// What keeps the node out, or was found on it.
     package var findings: [Finding]
     /// Why the campaign passes over it; nil for a node that it includes.

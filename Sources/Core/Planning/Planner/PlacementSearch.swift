@@ -5,28 +5,32 @@ struct PlacementSearch {
     private let cluster: Cluster
     private let leaving: Set<String>
     private let open: [Node]
-    private let images: ImageCensus
+    private let images: ImageRequirementsFinder
 
     init(_ cluster: Cluster, leaving: [String]) {
         self.cluster = cluster
         self.leaving = Set(leaving)
-        images = ImageCensus(cluster)
+        images = ImageRequirementsFinder(cluster)
         let gone = self.leaving
         open = cluster.nodes.filter { $0.ready && !$0.unschedulable && !gone.contains($0.name) }
     }
 
     /// The moves of the node's pods and of those that would have come there, as far as they go, and why there is no
     /// further one.
-    func places(for node: String, _ displaced: [Move], beside moves: [Move]) -> ([Move], unschedulable: String?) {
+    func places(
+        for node: String,
+        _ displaced: [PlannedMove],
+        beside moves: [PlannedMove]
+    ) -> ([PlannedMove], unschedulable: String?) {
         var used = load()
         for move in moves where move.to != move.from {
             if let pod = cluster.pod(move.pod) { used[move.to, default: .zero] += wanted(by: pod) }
         }
-        var found: [Move] = []
+        var found: [PlannedMove] = []
         let origins = Dictionary(displaced.map { ($0.pod, $0.from) }) { first, _ in first }
         let unschedulable = (movable(on: node) + displaced.compactMap { cluster.pod($0.pod) }).map(\.renewed)
         for pod in unschedulable.sorted(by: Self.isBigger) {
-            let requirements = NodeRequirements(
+            let requirements = PodNodeRequirements(
                 of: pod,
                 images: images.needs(of: pod),
                 volumes: cluster.volumes(of: pod)
@@ -36,7 +40,7 @@ struct PlacementSearch {
             guard let best = fitting.min(by: { (free($0, used).cpu, $0.name) < (free($1, used).cpu, $1.name) }) else {
                 return (found, lack(of: pod, on: admitted, used))
             }
-            found.append(Move(pod: pod.id, from: origins[pod.id] ?? node, to: best.name))
+            found.append(PlannedMove(pod: pod.id, from: origins[pod.id] ?? node, to: best.name))
             used[best.name, default: .zero] += wanted(by: pod)
         }
         return (found, nil)
@@ -74,8 +78,9 @@ struct PlacementSearch {
         let best = short.min { (share($0.shortage), $0.node) < (share($1.shortage), $1.node) }
         guard let best else { return "pod \(pod.id) may run on no other node that is open then" }
         let resource = best.shortage.resource
-        return "pod \(pod.id) asks for \(AmountText.text(best.shortage.wanted, of: resource)), and the best node, "
-            + "\(best.node), has \(AmountText.text(max(0, best.shortage.free), of: resource)) free"
+        return
+            "pod \(pod.id) asks for \(ResourceQuantityFormatter.text(best.shortage.wanted, of: resource)), and the best node, "
+            + "\(best.node), has \(ResourceQuantityFormatter.text(max(0, best.shortage.free), of: resource)) free"
     }
 
     private func share(_ shortage: Resources.Shortage) -> Double {

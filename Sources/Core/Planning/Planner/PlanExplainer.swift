@@ -33,15 +33,15 @@ package struct PlanExplainer: Sendable {
         return "the plan names its nodes, and not this one"
     }
 
-    private func places(of name: String, at stays: [Int]) -> [NodeExplanation.Place] {
-        var state = CampaignState(cluster, campaign: plan.campaign)
-        var places: [NodeExplanation.Place] = []
-        var alternatives: [NodeExplanation.Alternative] = []
+    private func places(of name: String, at stays: [Int]) -> [NodeExplanation.AssignedWave] {
+        var state = ProjectedCluster(cluster, campaign: plan.campaign)
+        var places: [NodeExplanation.AssignedWave] = []
+        var alternatives: [NodeExplanation.EarlierWave] = []
         var replans = 0
         for (index, wave) in plan.waves.enumerated() where index <= stays.last ?? -1 {
             if stays.contains(index) {
                 places.append(
-                    NodeExplanation.Place(
+                    NodeExplanation.AssignedWave(
                         wave: wave.number,
                         version: wave.version,
                         reason: wave.reason,
@@ -50,10 +50,10 @@ package struct PlanExplainer: Sendable {
                 )
                 alternatives = []
             } else if let own = stays.first(where: { $0 > index }) {
-                let trial = WaveTrial(plan, at: index, adding: name, from: own, in: state.cluster)
+                let trial = MoveNodeToEarlierWaveCheck(plan, at: index, adding: name, from: own, in: state.cluster)
                 let verdict = trial.verdict(reckonsCost: replans < mostReplans)
                 if case .possible = verdict { replans += 1 }
-                alternatives.append(NodeExplanation.Alternative(wave: wave.number, verdict: verdict))
+                alternatives.append(NodeExplanation.EarlierWave(wave: wave.number, verdict: verdict))
             }
             state.carryOut(wave)
         }

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Explains why a PDB or a default budget allows no eviction, and what the user can change.
 struct ClosedBudgetExplainer {
-    typealias Explanation = (rule: Finding.Rule, why: Message, fix: Message)
+    typealias Explanation = (rule: Finding.Rule, why: LocalizableMessage, fix: LocalizableMessage)
 
     private let context: PreflightContext
     /// The unfinished pods of each workload. Without this index, thousands of PDBs would take minutes.
@@ -84,8 +84,8 @@ struct ClosedBudgetExplainer {
 
     /// Suggests another replica only for a numeric `minAvailable`.
     /// With other rules, the PDB would require that replica too.
-    private func spentBudgetFix(_ limit: DisruptionLimit) -> Message {
-        let wait: Message = "wait until its \(context.wording.pod)s are healthy"
+    private func spentBudgetFix(_ limit: DisruptionLimit) -> LocalizableMessage {
+        let wait: LocalizableMessage = "wait until its \(context.wording.pod)s are healthy"
         if case .minAvailable(.count) = limit.rule {
             guard let pod = representativePod(of: limit), !context.canScheduleReplica(of: pod) else {
                 return "\(wait), or add a replica"
@@ -100,8 +100,9 @@ struct ClosedBudgetExplainer {
     }
 
     /// Covers a terminating pod on a NotReady node. If the machine is off, the pod never ends and is never replaced.
-    private func stuckPodFix(for limit: DisruptionLimit) -> Message? {
-        guard context.wording == Terms(), let id = limit.budget, let budget = context.cluster.budget(id) else {
+    private func stuckPodFix(for limit: DisruptionLimit) -> LocalizableMessage? {
+        guard context.wording == OrchestratorWording(), let id = limit.budget, let budget = context.cluster.budget(id)
+        else {
             return nil
         }
         let stuck = context.cluster.pods.first { pod in
@@ -131,7 +132,7 @@ struct ClosedBudgetExplainer {
     }
 
     /// Asks to repair unready pods first. Otherwise the changed budget would still allow no eviction.
-    private func impossibleBudgetFix(for limit: DisruptionLimit) -> Message {
+    private func impossibleBudgetFix(for limit: DisruptionLimit) -> LocalizableMessage {
         guard let pod = limit.firstUnready, !isUnschedulable(pod) else { return budgetChangeWithOwner(limit) }
         return "make its \(context.wording.pod)s ready, then \(budgetChangeWithOwner(limit))"
     }
@@ -141,7 +142,7 @@ struct ClosedBudgetExplainer {
     }
 
     /// Says that the PDB selects only a part of a workload, for example the primary of a database.
-    private func partialSelectionText(for limit: DisruptionLimit) -> Message {
+    private func partialSelectionText(for limit: DisruptionLimit) -> LocalizableMessage {
         partlySelectedWorkload(of: limit).map { ", which it selects among those of \($0)" } ?? ""
     }
 
@@ -152,13 +153,13 @@ struct ClosedBudgetExplainer {
         }
     }
 
-    private func budgetChangeWithOwner(_ limit: DisruptionLimit) -> Message {
+    private func budgetChangeWithOwner(_ limit: DisruptionLimit) -> LocalizableMessage {
         let fix = budgetChange(limit)
         guard let owner = limit.budget.flatMap({ context.cluster.budget($0) })?.owner else { return fix }
         return "\(fix), in the \(owner.kind) \(owner.name) that manages the budget"
     }
 
-    private func budgetChange(_ limit: DisruptionLimit) -> Message {
+    private func budgetChange(_ limit: DisruptionLimit) -> LocalizableMessage {
         if limit.isDefault { return "allow a default budget of at least 1" }
         if let fix = limit.budget.flatMap({ context.cluster.budget($0) })?.keeper?.wayOut { return fix }
         switch limit.rule {
@@ -180,7 +181,7 @@ struct ClosedBudgetExplainer {
                     "raise minReplicas of its HorizontalPodAutoscaler \(autoscaler) to \(count + 1), and maxReplicas if that is "
                     + "lower; or lower minAvailable"
             }
-            let location: Message =
+            let location: LocalizableMessage =
                 context.cluster.workloads[first]?.owner.map { "in the \($0.kind) \($0.name)" }
                 ?? "(with an autoscaler: its minReplicas)"
             return "raise the replicas to \(count + 1) \(location), or lower minAvailable"
@@ -195,7 +196,7 @@ struct ClosedBudgetExplainer {
         return limit.firstUnready ?? podsByWorkload[workload]?.first
     }
 
-    private func lowerMinAvailableFix(to count: Int) -> Message {
+    private func lowerMinAvailableFix(to count: Int) -> LocalizableMessage {
         "lower minAvailable to \(max(0, count)), as another replica would find no place on another node"
     }
 }

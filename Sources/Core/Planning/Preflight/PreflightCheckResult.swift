@@ -6,7 +6,7 @@ struct PreflightCheckResult {
     struct WaivedOutage {
         var pod: PodID
         var workload: WorkloadID
-        var duration: Message
+        var duration: LocalizableMessage
     }
 
     /// These findings go into the plan unchanged. No waiver applies to them.

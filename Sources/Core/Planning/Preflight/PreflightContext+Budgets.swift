@@ -2,22 +2,23 @@ import ClusterModel
 
 extension PreflightContext {
     /// Names a PDB or a default budget in a message, together with its rule.
-    func title(of limit: DisruptionLimit) -> Message {
-        let rule: Message = wording.own("(\(limit.rule))")
+    func title(of limit: DisruptionLimit) -> LocalizableMessage {
+        let rule: LocalizableMessage = wording.own("(\(limit.rule))")
         if !limit.isDefault { return "\(wording.limit) \(limit.name) \(rule)" }
         return "the default \(wording.limit) of \(limit.name)\(limit.isShared ? ", which serve together," : "") \(rule)"
     }
 
     /// Describes how to let this many pods be down at once, and warns if their workload then loses its quorum.
-    func fixToAllow(podsDown pods: Int, under limit: DisruptionLimit, _ workload: WorkloadID?) -> Message {
+    func fixToAllow(podsDown pods: Int, under limit: DisruptionLimit, _ workload: WorkloadID?) -> LocalizableMessage {
         let members = workload.flatMap { cluster.membersThatVote(of: $0) } ?? 0
-        let quorumWarning: Message =
+        let quorumWarning: LocalizableMessage =
             2 * (members - pods) <= members && members > 0 ? ", which takes their majority for that time" : ""
         return budgetChange(pods, under: limit, workload) + quorumWarning
     }
 
     /// Suggests a PDB where possible, because a higher default budget affects all workloads. Only Kubernetes has PDBs.
-    private func budgetChange(_ pods: Int, under limit: DisruptionLimit, _ workload: WorkloadID?) -> Message {
+    private func budgetChange(_ pods: Int, under limit: DisruptionLimit, _ workload: WorkloadID?) -> LocalizableMessage
+    {
         if !limit.isDefault { return "let the \(wording.budget) \(limit.name) allow \(pods)" }
         if workload?.kind == WorkloadID.serviceKind { return "allow \(pods) with --default-budget \(pods)" }
         return "give \(limit.name) a PDB with maxUnavailable \(pods)"

@@ -2,7 +2,7 @@ import ClusterModel
 
 extension PreflightContext {
     /// Returns the pod's Job and its failure count. Nil if the pod has no Job that counts evictions as failures.
-    func jobFailures(of pod: Int) -> (job: WorkloadID, failures: JobFailures)? {
+    func jobFailures(of pod: Int) -> (job: WorkloadID, failures: JobFailureCount)? {
         guard indexed.marks[pod].contains(.job), let job = indexed.pod(pod).workload else { return nil }
         return cluster.workloads[job]?.jobFailures.map { (job, $0) }
     }
@@ -13,14 +13,14 @@ extension PreflightContext {
     }
 
     /// Describes how to raise `backoffLimit` so that the Job survives this many evictions.
-    func backoffLimitFix(for job: WorkloadID, _ failures: JobFailures, evictions: Int) -> Message {
+    func backoffLimitFix(for job: WorkloadID, _ failures: JobFailureCount, evictions: Int) -> LocalizableMessage {
         let limit = "{\"spec\":{\"backoffLimit\":\(failures.count + evictions)}}"
         return
             "use --jobs wait:DURATION, or raise its limit: "
             + "\(command: "kubectl -n \(job.namespace) patch job \(job.name) -p '\(limit)'")"
     }
 
-    func jobWaitText(timeout: Duration) -> Message {
+    func jobWaitText(timeout: Duration) -> LocalizableMessage {
         wording.own("a drain waits \(timeout.components.seconds / 60) min for it to end, then evicts it")
     }
 }

@@ -18,13 +18,13 @@ extension PreflightContext {
         let others = indexed.places.nodes(for: pod).lazy.filter { $0 != node }
         if others.isEmpty {
             let spec = indexed.pod(pod)
-            if let (why, fix) = VolumeTrouble(indexed, spec, on: node).explanation {
+            if let (why, fix) = VolumeDiagnosis(indexed, spec, on: node).explanation {
                 return UnschedulableReason(rule: .volume, why: "can run on no other node: \(why)", fix: fix)
             }
             if let (why, fix) = deletionOfAllNodes(except: node) {
                 return UnschedulableReason(rule: .pinnedPod, why: "can run on no other node: \(why)", fix: fix)
             }
-            return NodeMismatches(
+            return PodNodeMismatchSummary(
                 cluster,
                 spec,
                 indexed.places.requirements(of: pod),
@@ -37,7 +37,7 @@ extension PreflightContext {
     }
 
     private func tooLargeReason(_ pod: Int, _ others: [Int]) -> UnschedulableReason {
-        let shortfall = Shortfall.least(for: pod, on: others, indexed) {
+        let shortfall = ResourceShortfall.least(for: pod, on: others, indexed) {
             indexed.capacity[$0, $1] - indexed.fixed[$0, $1]
         }
         if let driver = shortfall.flatMap({ indexed.missingDriver($0.resource, on: others) }) {
@@ -55,7 +55,7 @@ extension PreflightContext {
     }
 
     /// Explains the case in which all other schedulable nodes are being deleted. Nil in any other case.
-    private func deletionOfAllNodes(except drainedNode: Int) -> (why: Message, fix: Message)? {
+    private func deletionOfAllNodes(except drainedNode: Int) -> (why: LocalizableMessage, fix: LocalizableMessage)? {
         let schedulable = indexed.isOpen.indices.filter { $0 != drainedNode && indexed.isOpen[$0] }
         let affected = schedulable.compactMap { node in
             externalMaintenance[nodeName(node)].map { (name: nodeName(node), maintenance: $0) }
@@ -65,7 +65,8 @@ extension PreflightContext {
         else {
             return nil
         }
-        let others: Message = affected.count == 1 ? "" : ", and \(affected.count - 1, "other node") will be gone too"
+        let others: LocalizableMessage =
+            affected.count == 1 ? "" : ", and \(affected.count - 1, "other node") will be gone too"
         return (
             "\(first.maintenance.description(on: first.name))\(others)",
             "add a node, or plan again once others have joined"
@@ -75,7 +76,7 @@ extension PreflightContext {
     /// Explains why the pod could not return to its own node, even if that node were empty.
     ///
     /// In the message, `why` directly follows the name of the node.
-    func reasonNotToReturn(_ pod: Int, to node: Int) -> (why: Message, fix: Message?)? {
+    func reasonNotToReturn(_ pod: Int, to node: Int) -> (why: LocalizableMessage, fix: LocalizableMessage?)? {
         if !indexed.letsPodsWait { return nil }
         let fits = indexed.canEverHold(node, pod)
         var reason = mismatch(of: pod, with: node)
@@ -94,7 +95,7 @@ extension PreflightContext {
     }
 
     /// Explains why the pod's own node no longer admits it. In the message, the text follows the name of the node.
-    private func mismatch(of pod: Int, with node: Int) -> (Message, Message?)? {
+    private func mismatch(of pod: Int, with node: Int) -> (LocalizableMessage, LocalizableMessage?)? {
         let home = indexed.node(node)
         if home.staysCordoned, !assumesUncordon(node) {
             return (", which stays \(wording.cordoned)", "bring \(home.name) back to service first")
@@ -103,7 +104,7 @@ extension PreflightContext {
         case .taint(let taint):
             return (", whose taint \(taint.text) it does not tolerate", "remove the taint from \(home.name)")
         case .nodeSelector(let key, let value):
-            let isFixedLabel = key == "kubernetes.io/hostname" || NodeTraits.isFact(label: key)
+            let isFixedLabel = key == "kubernetes.io/hostname" || CustomNodeMetadata.isFact(label: key)
             let label = "\(key)=\(value)"
             return (", which has no label \(label)", isFixedLabel ? nil : "give \(home.name) the label \(label)")
         case .nodeAffinity: return (": it is a node \(wording.excluded)", nil)
@@ -114,7 +115,7 @@ extension PreflightContext {
     }
 
     /// Explains why the replacement pod may be scheduled to a node on which its images cannot run.
-    func misschedulingReason(_ pod: Int) -> (Message, Message)? {
+    func misschedulingReason(_ pod: Int) -> (LocalizableMessage, LocalizableMessage)? {
         guard let misschedulingNode = indexed.places.misschedulingNode(for: pod) else { return nil }
         let (needs, node) = (
             indexed.places.requirements(of: pod).images.unmet(by: indexed.node(misschedulingNode)),
@@ -123,7 +124,7 @@ extension PreflightContext {
         let label =
             needs.system.map { "kubernetes.io/os=\($0)" }
             ?? needs.windowsBuild.map { "\(Node.windowsBuildLabel)=\($0)" }
-        let fix: Message =
+        let fix: LocalizableMessage =
             label.map { "set the nodeSelector \($0) for its pods, or give \(node) a taint" }
             ?? "load \(needs.text) on \(node)"
             // No registry has an image whose name starts with `localhost/`.

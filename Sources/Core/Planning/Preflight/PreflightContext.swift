@@ -3,21 +3,21 @@ import ClusterModel
 /// The inputs that all preflight checks share. This is a class only so that checks do not copy its large values.
 final class PreflightContext {
     let indexed: IndexedCluster
-    let ledger: BudgetLedger
-    let request: Campaign
-    let waivers: Waivers
+    let ledger: DisruptionBudgetLedger
+    let request: PlanRequest
+    let waivers: ActiveWaivers
     let estimates: DurationEstimates
     let playbook: AttachedPlaybook?
     /// Unfinished maintenance by other controllers or users, by node name.
-    let externalMaintenance: [String: ForeignWork]
+    let externalMaintenance: [String: ExternalMaintenance]
     /// The upgrade rules of the cluster's Kubernetes distribution.
-    let upgradeRules: UpgradeWay
+    let upgradeRules: VersionSkewPolicy
 
     init(
         indexed: IndexedCluster,
-        ledger: BudgetLedger,
-        request: Campaign,
-        waivers: Waivers,
+        ledger: DisruptionBudgetLedger,
+        request: PlanRequest,
+        waivers: ActiveWaivers,
         estimates: DurationEstimates,
         playbook: AttachedPlaybook?
     ) {
@@ -32,7 +32,7 @@ final class PreflightContext {
     }
 
     var cluster: Cluster { indexed.cluster }
-    var wording: Terms { indexed.cluster.terms }
+    var wording: OrchestratorWording { indexed.cluster.terms }
 
     func nodeName(_ node: Int) -> String { indexed.node(node).name }
 
@@ -43,20 +43,22 @@ final class PreflightContext {
 
     /// False for rules about unschedulable pods if the nodes do not come back, because no pod can then wait for
     /// its node.
-    func acceptsWaivers(for rule: Finding.Rule) -> Bool { request.letsPodsWait || !Waivers.placeRules.contains(rule) }
+    func acceptsWaivers(for rule: Finding.Rule) -> Bool {
+        request.letsPodsWait || !ActiveWaivers.placeRules.contains(rule)
+    }
 
     /// Describes how long a pod is Pending if it waits for this node.
-    func waitDuration(for node: Int) -> Message {
+    func waitDuration(for node: Int) -> LocalizableMessage {
         if !request.returnsNodes { return "until somebody uncordons it" }
-        return "for \(AmountText.text(estimates.round + maintenanceTime(of: node)))"
+        return "for \(ResourceQuantityFormatter.text(estimates.round + maintenanceTime(of: node)))"
     }
 
     /// Describes how long a workload is down if it runs only on this node.
     ///
     /// - Parameter isEvicted: True if the drain evicts its pods. Otherwise they stop only when the machine goes down.
-    func outageDuration(on node: Int, isEvicted: Bool = true) -> Message {
+    func outageDuration(on node: Int, isEvicted: Bool = true) -> LocalizableMessage {
         if !request.returnsNodes { return "until \(nodeName(node)) is back" }
-        return isEvicted ? waitDuration(for: node) : "for \(AmountText.text(maintenanceTime(of: node)))"
+        return isEvicted ? waitDuration(for: node) : "for \(ResourceQuantityFormatter.text(maintenanceTime(of: node)))"
     }
 
     private func maintenanceTime(of node: Int) -> TimeEstimate {

@@ -11,9 +11,9 @@ struct PreflightObstacle {
     ///
     /// Nil means the pod and its workload, otherwise the PDB, otherwise the node.
     var subjects: [String]?
-    var fact: FactReference?
-    var message: Message
-    var fix: Message
+    var fact: ReleaseChangeID?
+    var message: LocalizableMessage
+    var fix: LocalizableMessage
     /// The index of the pod, if this obstacle explains why the pod is unschedulable.
     var unschedulablePod: Int?
 }

@@ -6,13 +6,13 @@ struct RebalanceCandidates {
     let pods: [Bool]
 
     init(_ cluster: Cluster, _ defaultBudget: CountOrPercent?) {
-        let waivers = Waivers(policy: Policy(), moment: Instant(milliseconds: 0))
-        let ledger = BudgetLedger(cluster: cluster, defaultBudget: defaultBudget, waivers: waivers)
+        let waivers = ActiveWaivers(policy: MaintenancePolicy(), moment: Instant(milliseconds: 0))
+        let ledger = DisruptionBudgetLedger(cluster: cluster, defaultBudget: defaultBudget, waivers: waivers)
         var healthy: [WorkloadID: Int] = [:]
         for pod in cluster.pods where pod.isHealthy {
             if let workload = pod.workload { healthy[workload, default: 0] += 1 }
         }
-        let caveats = Caveats(cluster)
+        let caveats = EvictionRiskFinder(cluster)
         let heldNodes = Set(cluster.nodes.filter { $0.foreignWork != nil }.map(\.name))
             .union(cluster.pods.filter { $0.holding != nil }.compactMap(\.node))
         pods = cluster.pods.enumerated().map { index, pod in

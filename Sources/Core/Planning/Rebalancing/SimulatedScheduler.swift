@@ -8,19 +8,19 @@ struct SimulatedScheduler {
     /// By node: the scheduler may place pods there for now.
     private(set) var isOpen: [Bool]
     /// By node and resource.
-    private var free: AmountTable
-    private var relations: RelationCounts
+    private var free: ResourceTable
+    private var relations: InterPodRuleCounts
     private let members: [WorkloadID: [Int]]
 
     /// In a big cluster the scheduler looks no further than that for nodes with room.
     private static let mostNodesSeen = 100
 
     init(_ cluster: Cluster) {
-        let waivers = Waivers(policy: Policy(), moment: Instant(milliseconds: 0))
+        let waivers = ActiveWaivers(policy: MaintenancePolicy(), moment: Instant(milliseconds: 0))
         indexed = IndexedCluster(cluster, waivers: waivers, letsPodsWait: false)
         isOpen = indexed.isOpen
         free = indexed.capacity
-        relations = RelationCounts(indexed.relations, indexed.standing, nodes: isOpen.count)
+        relations = InterPodRuleCounts(indexed.relations, indexed.standing, nodes: isOpen.count)
         at = Array(repeating: -1, count: cluster.pods.count)
         var members: [WorkloadID: [Int]] = [:]
         for (node, pods) in indexed.evictablePods.enumerated() {
@@ -64,7 +64,7 @@ struct SimulatedScheduler {
     }
 
     /// On another node, the pod's successor comes from the controller's template, which may request other amounts.
-    private func amounts(of pod: Int, on node: Int) -> AmountTable {
+    private func amounts(of pod: Int, on node: Int) -> ResourceTable {
         indexed.home[pod] == node ? indexed.held : indexed.requests
     }
 
@@ -85,7 +85,7 @@ struct SimulatedScheduler {
     ///
     /// - Parameter avoided: nodes that the scheduler is asked to avoid.
     func place(for pod: Int, avoiding avoided: Set<Int> = []) -> Int? {
-        let check = RelationCheck(pod, relations, mayBeFirst: true, loose: false, relaxed: [])
+        let check = InterPodRuleCheck(pod, relations, mayBeFirst: true, loose: false, relaxed: [])
         var matchCounts: [Int: Int] = [:]
         for other in peers(of: pod) where at[other] >= 0 { matchCounts[at[other], default: 0] += 1 }
         func rank(_ node: Int) -> (Int, Int, Double, Int) {

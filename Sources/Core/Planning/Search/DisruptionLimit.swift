@@ -26,11 +26,11 @@ struct DisruptionLimit {
     var stated: Int?
 
     /// An operator that lets a node go by itself: the budget is no matter of pods then, but of nodes, one at a time.
-    var keeper: DisruptionBudget.Keeper?
+    var keeper: DisruptionBudget.ManagingOperator?
     /// An operator that lifts the budget, but for no cordon.
-    var opener: DisruptionBudget.Keeper?
+    var opener: DisruptionBudget.ManagingOperator?
     /// Why its operator lets nothing go.
-    var holdup: Holdup?
+    var holdup: OperatorPDBBlockReason?
     /// What keeps its operator from moving the work: a claim for one node at a time.
     var exclusiveClaim: ClaimID?
 
@@ -73,9 +73,9 @@ extension DisruptionLimit {
         pods: [Int],
         ended: [Int],
         in cluster: Cluster,
-        without absent: [AbsentProgram]
+        without absent: [UnavailableComponent]
     ) {
-        let census = Census(pods, in: cluster)
+        let census = DisruptionLimitPodCounts(pods, in: cluster)
         name = "\(budget.id)"
         subject = name
         self.budget = budget.id
@@ -111,7 +111,7 @@ extension DisruptionLimit {
     }
 
     /// What is spent because a pod is broken is no matter of the operator.
-    private mutating func yield(to keeper: DisruptionBudget.Keeper) {
+    private mutating func yield(to keeper: DisruptionBudget.ManagingOperator) {
         if keeper.condition != nil {
             opener = keeper
         } else if isImpossible || keeper.letsNodesGo && allowed == 1 {
@@ -123,7 +123,7 @@ extension DisruptionLimit {
 
     /// The policy's default, as a `maxUnavailable` of the workload's replicas, and those of its partners.
     init(_ share: CountOrPercent, of workload: WorkloadID, pods: [Int], in cluster: Cluster) {
-        let census = Census(pods, in: cluster)
+        let census = DisruptionLimitPodCounts(pods, in: cluster)
         name = cluster.defaultName(of: workload)
         subject = "\(workload.namespace)/\(workload.name)"
         rule = .maxUnavailable(share)
@@ -157,7 +157,7 @@ extension DisruptionLimit {
     }
 }
 
-extension DisruptionBudget.Keeper {
+extension DisruptionBudget.ManagingOperator {
     /// Whether there is a pod that can take the work over.
     fileprivate func hasPeers(in cluster: Cluster, _ namespace: String) -> Bool {
         guard let peers else { return true }
@@ -169,7 +169,7 @@ extension DisruptionBudget.Keeper {
 }
 
 /// The pods of a limit, counted.
-private struct Census {
+private struct DisruptionLimitPodCounts {
     /// By their controllers; pods without one are wanted by nobody.
     var wanted = 0
     var healthy = 0

@@ -2,39 +2,39 @@
 ///
 /// Looks for as many nodes as can leave at all, however many waves that takes.
 struct ExhaustiveSearch {
-    private struct Position: Hashable {
+    private struct SearchPosition: Hashable {
         var at: [Int]
         var left: [Int]
     }
 
-    private var seen: Set<Position> = []
+    private var seen: Set<SearchPosition> = []
     /// How many places of pods are still tried.
     private var steps: Int
-    private(set) var best: (draft: Draft, end: WaveState)
+    private(set) var best: (draft: PlanDraft, end: SearchState)
     private let task: DrainTask
 
-    init(start: WaveState, best: (draft: Draft, end: WaveState), steps: Int) {
+    init(start: SearchState, best: (draft: PlanDraft, end: SearchState), steps: Int) {
         self.best = best
         self.steps = steps
         task = start.task
-        explore(start, Draft(left: task.nodes))
+        explore(start, PlanDraft(left: task.nodes))
     }
 
     private var isDone: Bool { steps <= 0 || best.draft.left.isEmpty }
 
-    private mutating func explore(_ state: WaveState, _ draft: Draft) {
+    private mutating func explore(_ state: SearchState, _ draft: PlanDraft) {
         if draft.left.count < best.draft.left.count {
             best = (draft, state)
             best.draft.workersWait = task.controlPlaneFirst && draft.left.contains { task.servers.contains($0) }
         }
-        if isDone || !seen.insert(Position(at: state.at, left: draft.left)).inserted { return }
+        if isDone || !seen.insert(SearchPosition(at: state.at, left: draft.left)).inserted { return }
         for group in groups(of: draft, state) where !isDone {
             if state.mayJoin(together: group) { drain(group, state, draft) }
         }
     }
 
     /// One node, or several where rules between pods may need it; control-plane nodes alone and first.
-    private func groups(of draft: Draft, _ state: WaveState) -> [[Int]] {
+    private func groups(of draft: PlanDraft, _ state: SearchState) -> [[Int]] {
         let members = draft.left.filter { task.controlPlane.contains($0) }
         let hasWorkersOut = draft.waves.contains { !$0.isControlPlane }
         var groups: [[Int]] = []
@@ -60,13 +60,13 @@ struct ExhaustiveSearch {
         return all.filter { $0.count > 1 }.sorted { ($0.count, $0.first ?? 0) < ($1.count, $1.first ?? 0) }
     }
 
-    private mutating func drain(_ group: [Int], _ state: WaveState, _ draft: Draft) {
+    private mutating func drain(_ group: [Int], _ state: SearchState, _ draft: PlanDraft) {
         var state = state
         state.begin(waveOf: group, rounds: group.map { state.rounds(of: $0) }.max() ?? 1)
         place(from: 0, &state, draft)
     }
 
-    private mutating func place(from index: Int, _ state: inout WaveState, _ draft: Draft) {
+    private mutating func place(from index: Int, _ state: inout SearchState, _ draft: PlanDraft) {
         if index == state.wave.pods.count { return conclude(state, draft) }
         let pod = state.wave.pods[index]
         for node in state.everyPlace(for: pod) {
@@ -78,7 +78,7 @@ struct ExhaustiveSearch {
         }
     }
 
-    private mutating func conclude(_ state: WaveState, _ draft: Draft) {
+    private mutating func conclude(_ state: SearchState, _ draft: PlanDraft) {
         guard state.holdsTogether(with: []) else { return }
         var state = state
         var draft = draft
@@ -91,7 +91,7 @@ struct ExhaustiveSearch {
     }
 }
 
-extension WaveState {
+extension SearchState {
     /// Everywhere a pod of the wave could go as things stand; settled nodes first, its own node last.
     fileprivate func everyPlace(for pod: Int) -> [Int] {
         let open = openPlaces(for: pod)

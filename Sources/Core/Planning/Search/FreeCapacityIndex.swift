@@ -1,7 +1,7 @@
 /// Finds nodes with enough room quickly: a tree of the most that any node below has, by resource.
 struct FreeCapacityIndex {
     /// The places of one height: the lowest are the nodes, and each higher one stands for a few of those below.
-    private struct Row {
+    private struct TreeLevel {
         /// Where its places begin among all.
         var start: Int
         var count: Int
@@ -15,7 +15,7 @@ struct FreeCapacityIndex {
     static let few = 128
 
     private let width: Int
-    private let rows: [Row]
+    private let rows: [TreeLevel]
     /// By place and resource.
     private var most: [Int64]
 
@@ -23,10 +23,10 @@ struct FreeCapacityIndex {
 
     init(nodes: Int, width: Int) {
         self.width = width
-        var rows: [Row] = []
+        var rows: [TreeLevel] = []
         var (start, count) = (0, nodes > Self.few ? nodes : 0)
         while count > 0 {
-            rows.append(Row(start: start, count: count))
+            rows.append(TreeLevel(start: start, count: count))
             start += count
             count = count == 1 ? 0 : (count + Self.fan - 1) / Self.fan
         }
@@ -35,7 +35,7 @@ struct FreeCapacityIndex {
     }
 
     /// Puts in, or brings up to date, what a node has free.
-    mutating func set(_ node: Int, _ free: AmountTable) {
+    mutating func set(_ node: Int, _ free: ResourceTable) {
         for column in 0..<width { change(node, column, to: free[node, column]) }
     }
 
@@ -64,7 +64,7 @@ struct FreeCapacityIndex {
     }
 
     /// What a row of `requests` asks, as ``first(from:having:)`` wants it: what is not asked is there on every node of the index.
-    func wish(_ requests: AmountTable, _ row: Int) -> [Int64] {
+    func wish(_ requests: ResourceTable, _ row: Int) -> [Int64] {
         (0..<width).map { requests[row, $0] > 0 ? requests[row, $0] : Self.absent + 1 }
     }
 

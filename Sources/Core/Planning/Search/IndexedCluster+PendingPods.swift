@@ -23,8 +23,8 @@ extension InitialPlacement {
     func podsPendingForCapacity(
         in cluster: Cluster,
         filters: NodeFilters,
-        requests: AmountTable,
-        capacity: AmountTable
+        requests: ResourceTable,
+        capacity: ResourceTable
     ) -> [Int] {
         home.indices.filter { index in
             guard home[index] == nil else { return false }

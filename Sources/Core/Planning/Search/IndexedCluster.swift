@@ -8,11 +8,11 @@ final class IndexedCluster: Sendable {
     /// Names of the resources, the place of each in a row of amounts.
     let resources: [String]
     /// By node and resource.
-    let capacity: AmountTable
+    let capacity: ResourceTable
     /// By pod and resource: what it asks of a new node.
-    let requests: AmountTable
+    let requests: ResourceTable
     /// The same of the node on which it stands at first.
-    let held: AmountTable
+    let held: ResourceTable
     let standing: InitialPlacement
     let podsPendingForCapacity: [Int]
     /// By node: the scheduler may place pods there.
@@ -22,13 +22,13 @@ final class IndexedCluster: Sendable {
     let zone: [Int]
     let zoneCount: Int
     let places: NodeFilters
-    let relations: PodRelations
+    let relations: InterPodRules
     /// By pod: what becomes of it when it is evicted.
-    let fate: [PodFate]
+    let fate: [EvictionResult]
     /// A waiver lets some pods wait for their nodes.
     let acceptsAbsences: Bool
     /// By pod.
-    let marks: [PodMarks]
+    let marks: [PodDrainWarningFlags]
     /// By pod: a number that it shares with pods that ask for the same and may run on the same nodes. Empty where there are
     /// few nodes.
     let equivalenceClass: [Int32]
@@ -44,7 +44,7 @@ final class IndexedCluster: Sendable {
     let size: [Double]
 
     /// - Parameter letsPodsWait: whether the nodes of the campaign come back.
-    init(_ present: Cluster, waivers: Waivers, letsPodsWait: Bool) {
+    init(_ present: Cluster, waivers: ActiveWaivers, letsPodsWait: Bool) {
         let cluster = present.renewed.countingUnreadWorkloads
         self.cluster = cluster
         self.letsPodsWait = letsPodsWait
@@ -56,8 +56,8 @@ final class IndexedCluster: Sendable {
         for wanted in demands.wanted where !wanted.extended.isEmpty { extended.formUnion(wanted.extended.keys) }
         let names = ["cpu", "memory", "ephemeral-storage", "pods"] + extended.sorted()
         resources = names
-        capacity = AmountTable(demands.offers, names: names)
-        requests = AmountTable(demands.wanted, names: names)
+        capacity = ResourceTable(demands.offers, names: names)
+        requests = ResourceTable(demands.wanted, names: names)
         isOpen = cluster.nodes.map { $0.ready && !$0.unschedulable }
         controlPlane = cluster.controlPlane
         let zones = Set(cluster.nodes.map { $0.zone ?? "" }).sorted()
@@ -65,17 +65,17 @@ final class IndexedCluster: Sendable {
         zone = cluster.nodes.map { numbers[$0.zone ?? ""] ?? 0 }
         zoneCount = zones.count
         places = NodeFilters(cluster, isOpen: isOpen)
-        let relations = PodRelationsBuilder.relations(of: cluster)
+        let relations = InterPodRulesBuilder.relations(of: cluster)
         self.relations = relations
         let scale = capacity.sums().map { $0 > 0 ? Double(cluster.nodes.count) / Double($0) : 0 }
         self.scale = scale
         size = requests.weighted(by: scale)
-        marks = cluster.mapByTraits { [workloads = cluster.workloads] in PodMarks($0, among: workloads) }
+        marks = cluster.mapByTraits { [workloads = cluster.workloads] in PodDrainWarningFlags($0, among: workloads) }
         equivalenceClass = cluster.nodes.count > FreeCapacityIndex.few ? Self.equivalenceClass(requests, places) : []
         let fate = Self.fates(of: cluster, waivers, soleNodeWebhookPods, places, nodeIndex, letsPodsWait: letsPodsWait)
         self.fate = fate
         acceptsAbsences = fate.contains(.mayWaitForNode)
-        held = demands.held.map { AmountTable($0, names: names) } ?? requests
+        held = demands.held.map { ResourceTable($0, names: names) } ?? requests
         standing = InitialPlacement(cluster, nodeIndex, held, relations)
         podsPendingForCapacity = standing.podsPendingForCapacity(
             in: cluster,
@@ -89,12 +89,12 @@ final class IndexedCluster: Sendable {
     /// A waiver lets no pod wait for a node that does not take it back, or that could not be uncordoned without it.
     private static func fates(
         of cluster: Cluster,
-        _ waivers: Waivers,
+        _ waivers: ActiveWaivers,
         _ soleNodeWebhookPods: Set<PodID>,
         _ places: NodeFilters,
         _ nodeIndex: [String: Int],
         letsPodsWait: Bool
-    ) -> [PodFate] {
+    ) -> [EvictionResult] {
         cluster.pods.enumerated().map { index, pod in
             let fate = waivers.fate(of: pod, onNode: pod.node ?? "", returns: letsPodsWait)
             guard fate == .mayWaitForNode, let home = pod.node.flatMap({ nodeIndex[$0] }) else { return fate }
@@ -104,7 +104,7 @@ final class IndexedCluster: Sendable {
         }
     }
 
-    private static func equivalenceClass(_ requests: AmountTable, _ places: NodeFilters) -> [Int32] {
+    private static func equivalenceClass(_ requests: ResourceTable, _ places: NodeFilters) -> [Int32] {
         var numbers: [[Int64]: Int32] = [:]
         var last: (key: [Int64], number: Int32) = ([], 0)
         return places.rules.indices.map { pod in
@@ -136,8 +136,8 @@ final class IndexedCluster: Sendable {
 
     var home: [Int?] { standing.home }
     var evictablePods: [[Int]] { standing.evictablePods }
-    var load: AmountTable { standing.load }
-    var fixed: AmountTable { standing.fixed }
+    var load: ResourceTable { standing.load }
+    var fixed: ResourceTable { standing.fixed }
 }
 
 // MARK: Room that is kept for pods without a place
@@ -151,7 +151,7 @@ extension IndexedCluster {
     }
 
     /// Whether the pod leaves that room alone, on a node that has enough for the pod itself.
-    func leavesReserve(_ pod: Int, on node: Int, in free: AmountTable) -> Bool {
+    func leavesReserve(_ pod: Int, on node: Int, in free: ResourceTable) -> Bool {
         if standing.nominatedPods[node] == nil { return true }
         return resources.indices.allSatisfy { column in
             let wanted = requests[pod, column]
@@ -167,9 +167,9 @@ struct InitialPlacement: Sendable {
     /// By node: the pods that a drain evicts, and that other nodes have to take.
     private(set) var evictablePods: [[Int]]
     /// By node and resource: what all unfinished pods there request.
-    private(set) var load: AmountTable
+    private(set) var load: ResourceTable
     /// By node and resource: what stays there when the node is drained.
-    private(set) var fixed: AmountTable
+    private(set) var fixed: ResourceTable
     /// By node: pods that a drain leaves alone and that have rules about others; daemons and mirrors.
     private(set) var fixtures: [[Int]]
     /// By node: the same of pods on their way out.
@@ -185,11 +185,11 @@ struct InitialPlacement: Sendable {
     fileprivate init(
         _ cluster: Cluster,
         _ nodeIndex: [String: Int],
-        _ requests: AmountTable,
-        _ relations: PodRelations
+        _ requests: ResourceTable,
+        _ relations: InterPodRules
     ) {
         let nodes = cluster.nodes.count
-        load = AmountTable(rows: nodes, width: requests.width)
+        load = ResourceTable(rows: nodes, width: requests.width)
         fixed = load
         home = Array(repeating: nil, count: cluster.pods.count)
         evictablePods = Array(repeating: [], count: nodes)
@@ -212,8 +212,8 @@ struct InitialPlacement: Sendable {
         _ index: Int,
         _ pod: Pod,
         _ node: Int,
-        _ requests: AmountTable,
-        _ relations: PodRelations
+        _ requests: ResourceTable,
+        _ relations: InterPodRules
     ) {
         home[index] = node
         load.add(requests, index, to: node)
@@ -229,7 +229,7 @@ struct InitialPlacement: Sendable {
     }
 
     /// Who is on its way out attracts nobody, but is no reason to begin elsewhere.
-    private mutating func count(_ pod: Int, on node: Int?, _ relations: PodRelations, isEnding: Bool) {
+    private mutating func count(_ pod: Int, on node: Int?, _ relations: InterPodRules, isEnding: Bool) {
         if relations.kindOf[pod] == 0 { return }
         let kind = relations.kinds[Int(relations.kindOf[pod])]
         for tally in kind.anchors { totals[tally] += 1 }

@@ -2,8 +2,8 @@ import ClusterModel
 
 /// The scheduler's filters that look at nodes alone, for all pods of a cluster; pods that ask for the same share one answer.
 struct NodeFilters: Sendable {
-    private struct Rules: Hashable {
-        var requirements: NodeRequirements
+    private struct RuleSet: Hashable {
+        var requirements: PodNodeRequirements
         /// A claim is missing, not bound, or another pod's alone.
         var isHopeless: Bool
 
@@ -16,16 +16,16 @@ struct NodeFilters: Sendable {
     let nodes: [[Int]]
     /// By rules: an open node on which the scheduler may put such a pod, and where it never starts.
     private let misschedulingNodes: [Int32: Int]
-    private let distinct: [Rules]
+    private let distinct: [RuleSet]
     /// By rules and node.
     private let admits: [Bool]
     private let width: Int
 
     init(_ cluster: Cluster, isOpen: [Bool]) {
-        var numbers: [Rules: Int32] = [:]
-        var distinct: [Rules] = []
-        let (claims, images) = (Claims(cluster), ImageCensus(cluster))
-        var last: (rules: Rules, number: Int32)?
+        var numbers: [RuleSet: Int32] = [:]
+        var distinct: [RuleSet] = []
+        let (claims, images) = (VolumeClaimCheck(cluster), ImageRequirementsFinder(cluster))
+        var last: (rules: RuleSet, number: Int32)?
         let rows = cluster.rowNumbers
         var known = Int32(-1)
         rules = cluster.pods.indices.map { index in
@@ -33,8 +33,8 @@ struct NodeFilters: Sendable {
             let pod = cluster.pods[index]
             known = pod.claims.isEmpty && images.isUniform ? rows[index] : -1
             let volumes = pod.claims.isEmpty || pod.isFinished ? [] : cluster.volumes(of: pod)
-            let key = Rules(
-                requirements: NodeRequirements(of: pod, images: images.needs(of: pod), volumes: volumes),
+            let key = RuleSet(
+                requirements: PodNodeRequirements(of: pod, images: images.needs(of: pod), volumes: volumes),
                 isHopeless: !pod.claims.isEmpty && claims.problem(of: pod) != nil
             )
             if let last, last.rules == key { return last.number }
@@ -60,11 +60,11 @@ struct NodeFilters: Sendable {
         }
     }
 
-    private static func misschedulingNode(for rules: Rules, among nodes: [Node], _ isOpen: [Bool]) -> Int? {
+    private static func misschedulingNode(for rules: RuleSet, among nodes: [Node], _ isOpen: [Bool]) -> Int? {
         let images = rules.requirements.images
         if images.areNone { return nil }
         var seen = rules
-        seen.requirements.images = ImageNeeds()
+        seen.requirements.images = ImageRequirements()
         return nodes.indices.first { isOpen[$0] && !images.areMet(by: nodes[$0]) && seen.admit(nodes[$0]) }
     }
 
@@ -73,7 +73,7 @@ struct NodeFilters: Sendable {
 
     func admits(_ pod: Int, on node: Int) -> Bool { admits[Int(rules[pod]) * width + node] }
 
-    func requirements(of pod: Int) -> NodeRequirements { distinct[Int(rules[pod])].requirements }
+    func requirements(of pod: Int) -> PodNodeRequirements { distinct[Int(rules[pod])].requirements }
 
     /// A node on which the scheduler may put the pod, and where it never starts; nil where there is none.
     func misschedulingNode(for pod: Int) -> Int? { misschedulingNodes[rules[pod]] }

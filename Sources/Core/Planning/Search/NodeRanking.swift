@@ -5,13 +5,13 @@ struct NodeRanking {
     /// By node: what the style leaves to chance.
     let chance: [Double]
 
-    init(_ state: WaveState, style: SearchStyle) {
+    init(_ state: SearchState, style: SearchStrategy) {
         pressure = Array(repeating: 0, count: state.ledger.limits.count)
         var generator = SeededGenerator(seed: style.seed)
         chance = state.phase.map { _ in style.noise * (generator.fraction() - 0.5) }
     }
 
-    mutating func order(_ waiting: [Int], in state: WaveState) -> [Int] {
+    mutating func order(_ waiting: [Int], in state: SearchState) -> [Int] {
         for limit in pressure.indices { pressure[limit] = 0 }
         for node in waiting {
             for need in state.demand[node] { pressure[need.limit] += share(need, state) }
@@ -28,11 +28,11 @@ struct NodeRanking {
     }
 
     /// Rounds that the node's scarcest budget still has to go through.
-    func pressure(of node: Int, in state: WaveState) -> Double {
+    func pressure(of node: Int, in state: SearchState) -> Double {
         state.demand[node].reduce(0) { max($0, pressure[$1.limit]) }
     }
 
-    private func weight(of node: Int, in state: WaveState, most: Double) -> Double {
+    private func weight(of node: Int, in state: SearchState, most: Double) -> Double {
         var sum = 0.0
         for need in state.demand[node] {
             let tightness = pressure[need.limit] / most
@@ -41,7 +41,7 @@ struct NodeRanking {
         return sum * (1 + chance[node]) + Double(state.podsOnNode[node].count) / 1000 + max(0, chance[node]) / 10
     }
 
-    private func share(_ need: WaveState.Demand, _ state: WaveState) -> Double {
+    private func share(_ need: SearchState.DisruptionLimitUsage, _ state: SearchState) -> Double {
         Double(need.evictions) / Double(max(1, state.ledger.allowed[need.limit]))
     }
 }

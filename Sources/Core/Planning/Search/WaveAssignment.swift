@@ -60,11 +60,11 @@ extension SeededGenerator {
 }
 
 /// A wave assignment carried out, as far as it goes.
-struct Outcome {
+struct WaveAssignmentResult {
     /// Where each of its waves begins.
-    var starts: [WaveState]
+    var starts: [SearchState]
     var waves: [DraftWave]
-    var end: WaveState
+    var end: SearchState
     /// Nodes that found no place in any of the waves meant.
     var left: [Int]
 

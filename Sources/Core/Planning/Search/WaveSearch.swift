@@ -2,17 +2,17 @@ import ClusterModel
 
 /// Builds the waves of one style, one after another.
 struct WaveSearch {
-    private let style: SearchStyle
+    private let style: SearchStrategy
     private let task: DrainTask
     private let indexed: IndexedCluster
-    private var state: WaveState
+    private var state: SearchState
     private var waiting: [Int]
     private var ranking: NodeRanking
-    private var draft = Draft()
+    private var draft = PlanDraft()
     /// Waves beyond this are of no use.
     private let enough: Int
 
-    init(start: WaveState, style: SearchStyle, enough: Int) {
+    init(start: SearchState, style: SearchStrategy, enough: Int) {
         self.style = style
         self.enough = enough
         task = start.task
@@ -24,7 +24,7 @@ struct WaveSearch {
     }
 
     /// - Returns: the draft and where it left the pods; nil where it became longer than what is known already.
-    mutating func run() -> (Draft, WaveState)? {
+    mutating func run() -> (PlanDraft, SearchState)? {
         rank()
         serviceControlPlane()
         if task.controlPlaneFirst && isServerLeft {
@@ -67,7 +67,7 @@ struct WaveSearch {
         while true {
             let before = remaining.count
             remaining = remaining.filter { node in
-                guard state.join(node, WaveState.PlacementOptions(mayCrowd: true)) else { return true }
+                guard state.join(node, SearchState.PlacementOptions(mayCrowd: true)) else { return true }
                 draft.waves.append(state.finish(isControlPlane: true))
                 return false
             }
@@ -88,21 +88,21 @@ struct WaveSearch {
         let isPatient = style.isPatient && enough < .max
         let line = line(upTo: limit)
         if let opening = openingOrder(of: line) {
-            fill(from: opening, WaveState.PlacementOptions(), patience: .max, upTo: isPatient ? 1 : limit)
+            fill(from: opening, SearchState.PlacementOptions(), patience: .max, upTo: isPatient ? 1 : limit)
             if isPatient {
-                fill(from: opening, WaveState.PlacementOptions(), patience: .max, upTo: min(limit, nodesNeeded))
+                fill(from: opening, SearchState.PlacementOptions(), patience: .max, upTo: min(limit, nodesNeeded))
             }
         } else if style.isThrifty {
             fillThriftily(from: line, upTo: limit)
         }
-        if state.wave.nodes.isEmpty { fill(from: line, WaveState.PlacementOptions(), patience: patience, upTo: 1) }
+        if state.wave.nodes.isEmpty { fill(from: line, SearchState.PlacementOptions(), patience: patience, upTo: 1) }
         let most = isPatient ? min(limit, nodesNeeded) : limit
-        fill(from: line, WaveState.PlacementOptions(), patience: patience, upTo: most)
+        fill(from: line, SearchState.PlacementOptions(), patience: patience, upTo: most)
         if style.mayCrowd {
-            fill(from: line, WaveState.PlacementOptions(mayCrowd: true), patience: patience, upTo: most)
+            fill(from: line, SearchState.PlacementOptions(mayCrowd: true), patience: patience, upTo: most)
         }
         if state.wave.nodes.isEmpty {
-            fill(from: waiting, WaveState.PlacementOptions(mayCrowd: true), patience: 0, upTo: most)
+            fill(from: waiting, SearchState.PlacementOptions(mayCrowd: true), patience: 0, upTo: most)
         }
         if state.wave.nodes.isEmpty { startTogether(upTo: limit) }
         return state.wave.nodes.isEmpty ? nil : state.finish(isControlPlane: false, isCanary: isCanary)
@@ -118,8 +118,9 @@ struct WaveSearch {
     /// Begins a wave with nodes of which none can leave by itself, as rules between pods may have it.
     private mutating func startTogether(upTo limit: Int) {
         if indexed.relations.isTrivial || limit < 2 || waiting.count > 200 { return }
-        for group in CoupledNodes.groups(of: waiting, in: state, upTo: limit) where state.mayJoin(together: group) {
-            if state.join(group, WaveState.PlacementOptions(mayCrowd: true)) { return }
+        for group in MustDrainTogetherNodeFinder.groups(of: waiting, in: state, upTo: limit)
+        where state.mayJoin(together: group) {
+            if state.join(group, SearchState.PlacementOptions(mayCrowd: true)) { return }
         }
     }
 
@@ -158,7 +159,7 @@ struct WaveSearch {
         var failures = 0
         for node in line where state.phase[node] == .waiting && state.mayJoin(node) {
             let isUrgent = ranking.pressure(of: node, in: state) >= Double(wavesLeft)
-            if state.join(node, WaveState.PlacementOptions(settledOnly: !isUrgent)) {
+            if state.join(node, SearchState.PlacementOptions(settledOnly: !isUrgent)) {
                 if state.wave.nodes.count >= most { return }
             } else {
                 failures += 1
@@ -170,8 +171,12 @@ struct WaveSearch {
     /// - Parameters:
     ///   - patience: failures for want of room to bear once the wave has a node.
     ///   - most: how many nodes the wave may have in the end.
-    private mutating func fill(from nodes: [Int], _ options: WaveState.PlacementOptions, patience: Int, upTo most: Int)
-    {
+    private mutating func fill(
+        from nodes: [Int],
+        _ options: SearchState.PlacementOptions,
+        patience: Int,
+        upTo most: Int
+    ) {
         if state.wave.nodes.count >= most { return }
         var failures = 0
         for node in nodes where state.phase[node] == .waiting && state.mayJoin(node) {

@@ -41,25 +41,27 @@ struct AffinityMatches {
     }
 
     /// A domain of one of the terms that an attraction has.
-    struct Place: Hashable {
+    struct AffinityTermDomain: Hashable {
         var ownAffinityTerms: Int
         var term: Int
         var domain: Int
     }
 
     /// Where a fellow is found before and after it changes its node.
-    func places(keptBy matchingPod: Int, from origin: Int, to node: Int) -> [Place] {
+    func places(keptBy matchingPod: Int, from origin: Int, to node: Int) -> [AffinityTermDomain] {
         interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms).flatMap {
             number in
-            interPodAffinity.affinityTerms[number].domains.enumerated().compactMap { term, domains -> Place? in
+            interPodAffinity.affinityTerms[number].domains.enumerated().compactMap {
+                term,
+                domains -> AffinityTermDomain? in
                 guard let domain = domains.ofNode[node], domains.ofNode[origin] == domain else { return nil }
-                return Place(ownAffinityTerms: number, term: term, domain: domain)
+                return AffinityTermDomain(ownAffinityTerms: number, term: term, domain: domain)
             }
         }
     }
 
     /// Notes that a fellow is there at any time, whichever it is.
-    mutating func keepOne(at place: Place) {
+    mutating func keepOne(at place: AffinityTermDomain) {
         fellowsIn[place.ownAffinityTerms]?[place.term][place.domain, default: 0] += 1
         occupied.insert(place.ownAffinityTerms)
     }
@@ -67,7 +69,7 @@ struct AffinityMatches {
     func satisfiesAffinity(_ arrival: (pod: Int, node: Int)) -> Bool { unmetTerm(of: arrival) == nil }
 
     /// The first term that finds no fellow in its domain.
-    func unmetTerm(of arrival: (pod: Int, node: Int)) -> (term: PodAffinityTerm, domains: LabelDomains)? {
+    func unmetTerm(of arrival: (pod: Int, node: Int)) -> (term: PodAffinityTerm, domains: TopologyLabelValueIndex)? {
         guard let number = interPodAffinity.ownAffinityTerms[arrival.pod], let counts = fellowsIn[number] else {
             return nil
         }

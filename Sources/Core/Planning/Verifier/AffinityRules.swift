@@ -1,14 +1,14 @@
 import ClusterModel
 
 /// The plugin InterPodAffinity.
-extension PlanVerifier.Replay {
+extension PlanVerifier.WaveReplay {
     /// Required anti-affinity binds both ways: the pod's own terms, and those of pods that stand there. A node without
     /// the label is in no domain.
-    func antiAffinityTerms(of pod: Int, on node: Int) -> [BrokenClaim.TargetFault] {
+    func antiAffinityTerms(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let interPodAffinity = verifier.interPodAffinity
         if interPodAffinity.antiAffinityTerms.isEmpty { return [] }
         let (held, matchingAntiAffinity) = (interPodAffinity.held[pod], interPodAffinity.matchingAntiAffinity[pod])
-        var faults: [BrokenClaim.TargetFault] = []
+        var faults: [PlanViolation.DestinationNodeViolation] = []
         for number in held {
             guard let domain = interPodAffinity.antiAffinityTerms[number].domains.ofNode[node] else { continue }
             let itself = matchingAntiAffinity.contains(number) ? 1 : 0
@@ -30,13 +30,17 @@ extension PlanVerifier.Replay {
         return faults
     }
 
-    private func other(than pod: Int, in pods: [Int], _ domain: Int, _ domains: LabelDomains) -> [PodID] {
+    private func other(than pod: Int, in pods: [Int], _ domain: Int, _ domains: TopologyLabelValueIndex) -> [PodID] {
         let other = pods.first { other in other != pod && home[other].map { domains.ofNode[$0] == domain } ?? false }
         return other.map { [self.pod($0).id] } ?? []
     }
 
-    private func place(_ term: PodAffinityTerm, _ domains: LabelDomains, _ domain: Int) -> BrokenClaim.Domain {
-        BrokenClaim.Domain(key: term.topologyKey, value: domains.values[domain])
+    private func place(
+        _ term: PodAffinityTerm,
+        _ domains: TopologyLabelValueIndex,
+        _ domain: Int
+    ) -> PlanViolation.TopologyDomain {
+        PlanViolation.TopologyDomain(key: term.topologyKey, value: domains.values[domain])
     }
 
     /// Every moved pod with required affinity finds its fellows in place, in some order of the moves.
@@ -49,7 +53,7 @@ extension PlanVerifier.Replay {
     func affinityFaults(
         _ fates: WaveEvictions,
         mayBeFirst: Bool
-    ) -> [(arrival: (pod: Int, node: Int), fault: BrokenClaim.TargetFault)] {
+    ) -> [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] {
         let seekers = fates.arrivals.filter { verifier.interPodAffinity.ownAffinityTerms[$0.pod] != nil }
         if seekers.isEmpty { return [] }
         var company = AffinityMatches(of: seekers, verifier.interPodAffinity)
@@ -76,8 +80,8 @@ extension PlanVerifier.Replay {
         by matchingPods: Set<Int>,
         _ company: AffinityMatches,
         _ fates: WaveEvictions
-    ) -> [AffinityMatches.Place] {
-        var moving: [Int: [AffinityMatches.Place: Int]] = [:]
+    ) -> [AffinityMatches.AffinityTermDomain] {
+        var moving: [Int: [AffinityMatches.AffinityTermDomain: Int]] = [:]
         for (arrival, origin) in zip(fates.arrivals, fates.origins) where matchingPods.contains(arrival.pod) {
             let places = company.places(keptBy: arrival.pod, from: origin, to: arrival.node)
             if places.isEmpty { continue }

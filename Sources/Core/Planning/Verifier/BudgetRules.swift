@@ -1,10 +1,10 @@
-extension PlanVerifier.Replay {
+extension PlanVerifier.WaveReplay {
     /// In r rounds a wave evicts at most r times what a budget allows, and r is at least what its neediest node needs by
     /// itself.
-    func budgetFaults(_ evicted: [[Int]], wave: Wave) -> [BrokenClaim] {
+    func budgetFaults(_ evicted: [[Int]], wave: Wave) -> [PlanViolation] {
         let perNode = evicted.map(countedEvictions)
         let needed = neededRounds(perNode)
-        var claims: [BrokenClaim] = []
+        var claims: [PlanViolation] = []
         if wave.rounds < needed {
             claims.append(.rounds(claimed: wave.rounds, needed: needed, wave: wave.number))
         }

@@ -1,13 +1,13 @@
 package import ClusterModel
 
-extension PlanVerifier.Replay {
+extension PlanVerifier.WaveReplay {
     /// Control-plane nodes leave alone, in an upgrade before all workers, and never so that etcd loses its majority or
     /// nobody serves the API.
-    func controlPlaneFaults(_ wave: Wave) -> [BrokenClaim] {
+    func controlPlaneFaults(_ wave: Wave) -> [PlanViolation] {
         let members = members(of: wave)
         let leaving = members.filter(isControlPlane)
         guard let first = leaving.first.map({ node($0).name }) else { return [] }
-        var faults: [BrokenClaim.ControlPlaneFault] = []
+        var faults: [PlanViolation.ControlPlaneViolation] = []
         if leaving.count > 1 { faults.append(.several(leaving.map { node($0).name })) }
         if leaving.count < members.count { faults.append(.withWorkers(first)) }
         if followsWorkers(wave), leaving.contains(where: servesAPI) { faults.append(.afterWorkers(first)) }
@@ -15,12 +15,12 @@ extension PlanVerifier.Replay {
         return faults.map { .controlPlane($0, wave: wave.number) }
     }
 
-    fileprivate func lack(without leaving: [Int]) -> [BrokenClaim.ControlPlaneFault] {
+    fileprivate func lack(without leaving: [Int]) -> [PlanViolation.ControlPlaneViolation] {
         if leaving.contains(where: { waives(.controlPlaneQuorum, node: node($0).name) }) { return [] }
         return [majorityFault(leaving), outageFault(leaving)].compactMap(\.self)
     }
 
-    private func majorityFault(_ leaving: [Int]) -> BrokenClaim.ControlPlaneFault? {
+    private func majorityFault(_ leaving: [Int]) -> PlanViolation.ControlPlaneViolation? {
         let plane = verifier.controlPlane
         return majorityFault(leaving, of: plane.members, voters: plane.voters)
             ?? majorityFault(leaving, of: plane.eventMembers, voters: plane.eventMembers.count)
@@ -33,7 +33,7 @@ extension PlanVerifier.Replay {
         _ leaving: [Int],
         of members: [String: ControlPlane.Health],
         voters: Int
-    ) -> BrokenClaim.ControlPlaneFault? {
+    ) -> PlanViolation.ControlPlaneViolation? {
         guard members.count >= 3, leaving.contains(where: { members[node($0).name] != nil && node($0).ready }) else {
             return nil
         }
@@ -43,7 +43,7 @@ extension PlanVerifier.Replay {
     }
 
     /// A single API server may go; two may not both be out.
-    private func outageFault(_ leaving: [Int]) -> BrokenClaim.ControlPlaneFault? {
+    private func outageFault(_ leaving: [Int]) -> PlanViolation.ControlPlaneViolation? {
         let servers = verifier.controlPlane.servers
         guard servers.count > 1, let last = leaving.first(where: { servesAPI($0) && node($0).ready }) else {
             return nil
@@ -71,7 +71,7 @@ extension PlanVerifier.Replay {
     }
 
     /// On the live cluster: a leader leaves after the other servers that are still to be brought there.
-    func leaderFaults(_ wave: Wave, remaining: Set<String>) -> [BrokenClaim] {
+    func leaderFaults(_ wave: Wave, remaining: Set<String>) -> [PlanViolation] {
         guard let leader = verifier.leader(of: wave) else { return [] }
         let waiting = remaining.subtracting(wave.nodes).sorted().first { name in
             guard verifier.isFollower(name), let index = verifier.nodeIndices[name] else { return false }
@@ -94,7 +94,7 @@ extension PlanVerifier {
     ///
     /// - Parameter moment: when waivers must hold.
     package func quorumFault(without nodes: [String], at moment: Instant) -> String? {
-        let replay = Replay(of: self, at: moment)
+        let replay = WaveReplay(of: self, at: moment)
         let leaving = nodes.compactMap { nodeIndices[$0] }.filter(replay.isControlPlane)
         return replay.lack(without: leaving).first.map { "\($0)" }
     }

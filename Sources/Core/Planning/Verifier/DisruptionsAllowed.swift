@@ -6,7 +6,7 @@ extension PlanVerifier {
     /// Source: Kubernetes' `pkg/controller/disruption/disruption.go` and `pkg/registry/core/pod/storage/eviction.go`.
     struct DisruptionsAllowed: Sendable {
         /// How many pods of one budget, or of one workload by the policy's default, may be down at once.
-        struct Limit: Sendable {
+        struct BudgetAllowance: Sendable {
             var name: String
             /// What a waiver calls it: `NAMESPACE/NAME` of the budget or workload.
             var subject: String
@@ -24,7 +24,7 @@ extension PlanVerifier {
             var mayMissNode = false
         }
 
-        enum Eviction: Sendable {
+        enum EvictionCost: Sendable {
             case free
             case counted(limit: Int)
             /// Several budgets select the pod, and the API server refuses; the limits that count it under a waiver.
@@ -32,19 +32,19 @@ extension PlanVerifier {
         }
 
         /// One for each budget, then the defaults.
-        private(set) var limits: [Limit]
+        private(set) var limits: [BudgetAllowance]
         /// By pod.
-        private var evictions: [Eviction] = []
+        private var evictions: [EvictionCost] = []
 
         /// - Parameter letsJobsEnd: pods of Jobs are waited for, and ask no budget when they end.
         init(cluster: Cluster, defaultBudget: CountOrPercent?, letsJobsEnd: Bool = false) {
-            let selection = BudgetSelection(cluster.budgets)
-            var memo = SelectionMemo()
+            let selection = DisruptionBudgetIndex(cluster.budgets)
+            var memo = SelectorMatchCache()
             let budgetsOfPod = cluster.mapByTraits { memo.selecting($0, selection.budgets) }
-            var tallies = Array(repeating: Tally(), count: cluster.budgets.count)
+            var tallies = Array(repeating: VerifierDisruptionPodCounts(), count: cluster.budgets.count)
             var unprotected: Set<WorkloadID> = []
             for row in cluster.podRows {
-                let counts = PodCounts(row, in: cluster)
+                let counts = TemplatePodCounts(row, in: cluster)
                 let budgets = budgetsOfPod[row.lowerBound]
                 if counts.pods < row.count, counts.first.owner?.isCountable == false {
                     for budget in budgets { tallies[budget].isUncountable = true }
@@ -57,7 +57,7 @@ extension PlanVerifier {
             }
             let absent = cluster.absentPrograms
             limits = zip(cluster.budgets, tallies).map { budget, tally in
-                var limit = Limit(budget, tally)
+                var limit = BudgetAllowance(budget, tally)
                 limit.allowedOnNode = limit.allowed
                 limit.allowed = tally.spared(limit.allowed, in: cluster)
                 let isStuck = budget.keeper?.movesWhileRunning == true && tally.hasVolumeForOneNode
@@ -68,7 +68,7 @@ extension PlanVerifier {
             if let defaultBudget {
                 for (id, tally) in Self.unlimited(unprotected, in: cluster) {
                     defaults[id] = limits.count
-                    limits.append(Limit(id, tally, defaultBudget, in: cluster))
+                    limits.append(BudgetAllowance(id, tally, defaultBudget, in: cluster))
                 }
             }
             evictions = Array(repeating: .free, count: cluster.pods.count)
@@ -95,14 +95,16 @@ extension PlanVerifier {
         private static func unlimited(
             _ ids: Set<WorkloadID>,
             in cluster: Cluster
-        ) -> [(WorkloadID, Tally)] {
+        ) -> [(WorkloadID, VerifierDisruptionPodCounts)] {
             let ids = Set(ids.map { cluster.defaultBudgetOwner(of: $0) })
-            var tallies: [WorkloadID: Tally] = [:]
+            var tallies: [WorkloadID: VerifierDisruptionPodCounts] = [:]
             for row in cluster.podRows {
                 guard cluster.pods[row.lowerBound].mayBeReplica, let workload = cluster.pods[row.lowerBound].workload
                 else { continue }
-                let (id, counts) = (cluster.defaultBudgetOwner(of: workload), PodCounts(row, in: cluster))
-                if counts.pods > 0, ids.contains(id) { tallies[id, default: Tally()].add(counts, in: cluster) }
+                let (id, counts) = (cluster.defaultBudgetOwner(of: workload), TemplatePodCounts(row, in: cluster))
+                if counts.pods > 0, ids.contains(id) {
+                    tallies[id, default: VerifierDisruptionPodCounts()].add(counts, in: cluster)
+                }
             }
             for id in ids {
                 for partner in cluster.partners[id] ?? [] { tallies[id]?.expect(partner, in: cluster) }
@@ -111,7 +113,7 @@ extension PlanVerifier {
         }
 
         /// - Parameter own: the default that counts the pod.
-        private func cost(isReady: Bool, _ budgets: [Int], _ own: Int?, of all: [DisruptionBudget]) -> Eviction {
+        private func cost(isReady: Bool, _ budgets: [Int], _ own: Int?, of all: [DisruptionBudget]) -> EvictionCost {
             func counts(_ limit: Int) -> Bool { isReady || !limits[limit].freesUnready }
             if budgets.count > 1 {
                 return .several(budgets.map { all[$0].id }, limits: budgets.filter(counts))
@@ -121,12 +123,12 @@ extension PlanVerifier {
         }
 
         /// What the eviction of a pod costs.
-        func eviction(of pod: Int) -> Eviction { evictions[pod] }
+        func eviction(of pod: Int) -> EvictionCost { evictions[pod] }
     }
 }
 
 /// The unfinished pods of a row of twins, counted.
-private struct PodCounts {
+private struct TemplatePodCounts {
     /// The first that is not finished; any if all are.
     let first: Pod
     var pods = 0
@@ -148,7 +150,7 @@ private struct PodCounts {
 }
 
 /// Pods under one limit.
-private struct Tally {
+private struct VerifierDisruptionPodCounts {
     var healthy = 0
     var pods = 0
     var staying = 0
@@ -174,7 +176,7 @@ private struct Tally {
     /// Whether they stand on one node.
     var isTogether: Bool { pods == 0 || home != nil }
 
-    mutating func add(_ counts: PodCounts, in cluster: Cluster) {
+    mutating func add(_ counts: TemplatePodCounts, in cluster: Cluster) {
         let pod = counts.first
         example = example ?? pod
         let isAtHome = counts.isTogether && (pods == 0 || home == pod.node)
@@ -204,8 +206,8 @@ private struct Tally {
     }
 }
 
-extension PlanVerifier.DisruptionsAllowed.Limit {
-    fileprivate init(_ budget: DisruptionBudget, _ tally: Tally) {
+extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
+    fileprivate init(_ budget: DisruptionBudget, _ tally: VerifierDisruptionPodCounts) {
         let expected = budget.rule.asksControllers ? tally.expected : tally.pods
         let desired = budget.rule.desiredHealthy(of: expected)
         let isCurrent = budget.status?.isCurrent ?? !(budget.rule.asksControllers && tally.isUncountable)
@@ -225,7 +227,7 @@ extension PlanVerifier.DisruptionsAllowed.Limit {
     fileprivate mutating func yieldToKeeper(
         of budget: DisruptionBudget,
         in cluster: Cluster,
-        without absent: [AbsentProgram]
+        without absent: [UnavailableComponent]
     ) {
         guard let keeper = budget.keeper, keeper.condition == nil else { return }
         guard neverOpens || keeper.letsNodesGo && allowed == 1 else { return }
@@ -238,7 +240,12 @@ extension PlanVerifier.DisruptionsAllowed.Limit {
         isNodewise = true
     }
 
-    fileprivate init(_ workload: WorkloadID, _ tally: Tally, _ budget: CountOrPercent, in cluster: Cluster) {
+    fileprivate init(
+        _ workload: WorkloadID,
+        _ tally: VerifierDisruptionPodCounts,
+        _ budget: CountOrPercent,
+        in cluster: Cluster
+    ) {
         let groups = cluster.groups(ledBy: workload)
         let (expected, healthy) = groups.map { ($0.wanted, $0.healthy) } ?? (tally.expected, tally.healthy)
         name = cluster.defaultName(of: workload)

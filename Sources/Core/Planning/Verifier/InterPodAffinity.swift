@@ -5,7 +5,7 @@ struct InterPodAffinity: Sendable {
     /// A required anti-affinity term.
     struct AntiAffinityTerm: Sendable {
         var term: PodAffinityTerm
-        var domains: LabelDomains
+        var domains: TopologyLabelValueIndex
         fileprivate var question: Int
         /// The unfinished pods that it selects, and those that have it.
         fileprivate(set) var selected: [Int] = []
@@ -16,7 +16,7 @@ struct InterPodAffinity: Sendable {
     struct AffinityTerms: Sendable {
         var terms: [PodAffinityTerm]
         /// By term.
-        var domains: [LabelDomains]
+        var domains: [TopologyLabelValueIndex]
         fileprivate var questions: [Int]
         /// The unfinished pods that all of the terms select.
         fileprivate(set) var selected: [Int] = []
@@ -33,7 +33,7 @@ struct InterPodAffinity: Sendable {
     /// By pod: the attractions that select it.
     private(set) var selectingAffinityTerms: [Int: Set<Int>] = [:]
 
-    init(_ cluster: Cluster, _ selections: inout PodSelections) {
+    init(_ cluster: Cluster, _ selections: inout PodSelectorQueries) {
         held = Array(repeating: [], count: cluster.pods.count)
         matchingAntiAffinity = held
         var repulsionNumbers: [PodAffinityTerm: Int] = [:]
@@ -68,7 +68,7 @@ struct InterPodAffinity: Sendable {
     }
 
     /// Takes the answers over, once the selections are filled.
-    mutating func fill(from selections: PodSelections, cluster: Cluster) {
+    mutating func fill(from selections: PodSelectorQueries, cluster: Cluster) {
         for number in antiAffinityTerms.indices {
             antiAffinityTerms[number].selected = selections.pods[antiAffinityTerms[number].question]
             for pod in antiAffinityTerms[number].selected { matchingAntiAffinity[pod].append(number) }

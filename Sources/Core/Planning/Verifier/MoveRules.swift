@@ -1,10 +1,10 @@
 import ClusterModel
 
-extension PlanVerifier.Replay {
+extension PlanVerifier.WaveReplay {
     /// Pods that must not be evicted at all.
-    func evictionFaults(_ evicted: [[Int]], wave: Int) -> [BrokenClaim] {
-        evicted.joined().flatMap { index -> [BrokenClaim] in
-            var faults: [BrokenClaim.MoveFault] = []
+    func evictionFaults(_ evicted: [[Int]], wave: Int) -> [PlanViolation] {
+        evicted.joined().flatMap { index -> [PlanViolation] in
+            var faults: [PlanViolation.MoveViolation] = []
             if verifier.cluster.pods[index].owner == nil, !waivesBare(index) {
                 faults.append(.bare(node: homeName(index) ?? ""))
             }
@@ -17,16 +17,16 @@ extension PlanVerifier.Replay {
             if verifier.cluster.pods[index].isVetoed, !waivesVeto(index) { faults.append(.vetoed) }
             if let claim = deletedClaim(of: index) { faults.append(.losesVolume(claim)) }
             if verifier.policy.jobs == .never, verifier.cluster.pods[index].isBatch { faults.append(.jobStays) }
-            return faults.map { BrokenClaim.move(pod(index).id, $0, wave: wave) }
+            return faults.map { PlanViolation.move(pod(index).id, $0, wave: wave) }
         }
     }
 
     /// Every evicted pod has one move, from where it is to where it may run, and nothing else has one.
-    func moveFaults(_ wave: Wave, evicted: [[Int]], _ fates: WaveEvictions) -> [BrokenClaim] {
+    func moveFaults(_ wave: Wave, evicted: [[Int]], _ fates: WaveEvictions) -> [PlanViolation] {
         let isExpected = marks(evicted.joined())
         let ended = Set(fates.ended)
         var isSeen = marks([])
-        var claims: [BrokenClaim] = []
+        var claims: [PlanViolation] = []
         for (move, index) in zip(wave.moves, fates.moved) {
             guard let index else {
                 claims.append(.move(move.pod, .unknownPod, wave: wave.number))
@@ -48,8 +48,8 @@ extension PlanVerifier.Replay {
 
     func homeName(_ pod: Int) -> String? { home[pod].map { verifier.cluster.nodes[$0].name } }
 
-    private func targetFaults(of pod: Int, _ move: Move, members: Set<Int>, wave: Int) -> [BrokenClaim] {
-        var claims: [BrokenClaim] = []
+    private func targetFaults(of pod: Int, _ move: PlannedMove, members: Set<Int>, wave: Int) -> [PlanViolation] {
+        var claims: [PlanViolation] = []
         if verifier.cluster.pods[pod].owner == nil, waivesBare(pod) {
             claims.append(.move(move.pod, .notMadeAgain(to: move.to), wave: wave))
         }
@@ -61,7 +61,8 @@ extension PlanVerifier.Replay {
 
     /// What the plugins NodeUnschedulable, TaintToleration, NodeAffinity and NodeDeclaredFeatures hold against a node, and
     /// what its kubelet does.
-    private func targetFault(of pod: Int, on name: String, members: Set<Int>) -> BrokenClaim.TargetFault? {
+    private func targetFault(of pod: Int, on name: String, members: Set<Int>) -> PlanViolation.DestinationNodeViolation?
+    {
         guard let index = verifier.nodeIndices[name] else { return .unknown }
         if members.contains(index) { return .inWave }
         if gone.contains(index) { return .replaced }
@@ -78,7 +79,7 @@ extension PlanVerifier.Replay {
     }
 
     /// The plugin NodeResourcesFit: what stands on a node and all that comes there fit together, nothing preempted.
-    func roomFaults(_ fates: WaveEvictions, wave: Int) -> [BrokenClaim] {
+    func roomFaults(_ fates: WaveEvictions, wave: Int) -> [PlanViolation] {
         var incoming: [Int: Resources] = [:]
         for arrival in fates.arrivals {
             incoming[arrival.node, default: .zero] += demand(of: arrival.pod)

@@ -1,14 +1,14 @@
 import ClusterModel
 
-extension PlanVerifier.Replay {
+extension PlanVerifier.WaveReplay {
     /// Every node exists, is chosen, comes once, and is neither broken nor in somebody else's hands.
-    func nodeFaults(_ wave: Wave) -> [BrokenClaim] {
+    func nodeFaults(_ wave: Wave) -> [PlanViolation] {
         var seen: Set<String> = []
         let version = version(of: wave)
-        return wave.nodes.flatMap { name -> [BrokenClaim] in
+        return wave.nodes.flatMap { name -> [PlanViolation] in
             let isRepeated = !seen.insert(name).inserted || wasServiced(name, to: version)
-            let repeated: [BrokenClaim.NodeFault] = isRepeated ? [.repeated] : []
-            return (repeated + faults(ofNode: name)).map { BrokenClaim.node(name, $0, wave: wave.number) }
+            let repeated: [PlanViolation.NodeViolation] = isRepeated ? [.repeated] : []
+            return (repeated + faults(ofNode: name)).map { PlanViolation.node(name, $0, wave: wave.number) }
         } + replacementFaults(wave)
     }
 
@@ -20,10 +20,10 @@ extension PlanVerifier.Replay {
     }
 
     /// A dead node may be replaced; for every other purpose it must be Ready.
-    private func faults(ofNode name: String) -> [BrokenClaim.NodeFault] {
+    private func faults(ofNode name: String) -> [PlanViolation.NodeViolation] {
         guard let index = verifier.nodeIndices[name] else { return [.unknown] }
         let node = node(index)
-        var faults: [BrokenClaim.NodeFault] = []
+        var faults: [PlanViolation.NodeViolation] = []
         if !verifier.campaign.includes(node) { faults.append(.notChosen) }
         if !node.ready, verifier.campaign.returnsNodes, !waives(.nodeNotReady, node: name) { faults.append(.notReady) }
         if node.ready, !isBeingDrained(node), let pod = podsOnNode[index].first(where: isStuck) {
@@ -33,7 +33,7 @@ extension PlanVerifier.Replay {
     }
 
     /// Somebody else has the node.
-    func foreignFault(of node: Node) -> BrokenClaim.NodeFault? {
+    func foreignFault(of node: Node) -> PlanViolation.NodeViolation? {
         let work = worker(on: node)
         guard isCordonedByOthers(node) || work != nil else { return nil }
         if waives(.foreignCordon, node: node.name) || waives(.foreignWork, node: node.name) { return nil }
@@ -60,9 +60,9 @@ extension PlanVerifier.Replay {
     }
 
     /// The machine that takes a node's place is there and takes pods.
-    private func replacementFaults(_ wave: Wave) -> [BrokenClaim] {
+    private func replacementFaults(_ wave: Wave) -> [PlanViolation] {
         guard case .replace(let replaced, let name?) = verifier.campaign.purpose else { return [] }
-        func fault(_ fault: BrokenClaim.NodeFault) -> [BrokenClaim] { [.node(name, fault, wave: wave.number)] }
+        func fault(_ fault: PlanViolation.NodeViolation) -> [PlanViolation] { [.node(name, fault, wave: wave.number)] }
         guard name != replaced, let node = verifier.nodeIndices[name].map(node) else { return fault(.noReplacement) }
         if !node.ready { return fault(.replacementNotReady) }
         if node.unschedulable { return fault(.replacementCordoned) }

@@ -3,7 +3,7 @@ import ClusterModel
 /// Rules of the plan as a whole.
 extension PlanVerifier {
     /// What is wrong with the order of the waves, by wave.
-    func orderFaults(_ waves: [Wave]) -> [[BrokenClaim]] {
+    func orderFaults(_ waves: [Wave]) -> [[PlanViolation]] {
         let canary = canaryPlace(waves)
         var workers = 0
         let last = Dictionary(
@@ -29,7 +29,7 @@ extension PlanVerifier {
     /// releases have one canary wave, however small.
     ///
     /// - Parameter workers: how many have left in the waves before.
-    private func canaryFaults(_ wave: Wave, isFirst: Bool, after workers: Int) -> [BrokenClaim.WaveFault] {
+    private func canaryFaults(_ wave: Wave, isFirst: Bool, after workers: Int) -> [PlanViolation.WaveViolation] {
         guard wave.isCanary else { return isFirst ? [.noCanary] : [] }
         guard let canary = policy.canary, workers < canary.nodes, !wave.nodes.allSatisfy(controlPlane.contains) else {
             return [.needlessCanary]
@@ -39,7 +39,7 @@ extension PlanVerifier {
     }
 
     /// A leader leaves after the other control-plane nodes that the plan brings to the same version.
-    private func leaderFaults(_ waves: [Wave], at index: Int) -> [BrokenClaim] {
+    private func leaderFaults(_ waves: [Wave], at index: Int) -> [PlanViolation] {
         guard let leader = leader(of: waves[index]) else { return [] }
         let later = waves[(index + 1)...].lazy.filter { $0.version == waves[index].version }
         let follower = later.compactMap { $0.nodes.first(where: isFollower) }.first
@@ -47,7 +47,7 @@ extension PlanVerifier {
     }
 
     /// The last wave of a node in an upgrade brings it to the wanted version.
-    private func leftBehind(_ nodes: [String], in wave: Wave) -> [BrokenClaim] {
+    private func leftBehind(_ nodes: [String], in wave: Wave) -> [PlanViolation] {
         guard let wanted = campaign.targetVersion, let version = wave.version, version != wanted else { return [] }
         return nodes.map { .node($0, .leftBehind(at: version, wanted: wanted), wave: wave.number) }
     }

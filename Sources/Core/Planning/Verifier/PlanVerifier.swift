@@ -9,8 +9,8 @@ package struct PlanVerifier: Sendable {
     private(set) var cluster: Cluster
     /// The pods as they stand.
     let standing: [Pod]
-    private(set) var policy: Policy
-    let campaign: Campaign
+    private(set) var policy: MaintenancePolicy
+    let campaign: PlanRequest
     /// The run whose own cordons are no obstacle; nil lets every run of ours pass, and no other.
     let run: String?
     /// See ``Policy/ownCordons(in:)``.
@@ -23,8 +23,8 @@ package struct PlanVerifier: Sendable {
     private(set) var disruptionsAllowed: DisruptionsAllowed
     let controlPlane: ControlPlane
     /// By node: who else is at work there.
-    let foreignWork: [String: ForeignWork]
-    let groups: NodeGroups
+    let foreignWork: [String: ExternalMaintenance]
+    let groups: NodeGroupSizes
     let anchored: [NodeBoundService]
     let interPodAffinity: InterPodAffinity
     let topologySpreads: PodTopologySpread
@@ -34,12 +34,12 @@ package struct PlanVerifier: Sendable {
     /// By node: pods to which the scheduler has promised a place there, and that do not run yet.
     let promised: [Int: [Int]]
     let soleNodeWebhookPods: Set<PodID>
-    let caveats: Caveats
-    let images: ImageCensus
+    let caveats: EvictionRiskFinder
+    let images: ImageRequirementsFinder
     /// Of Jobs that count evictions as failures, and would end by another one.
-    let jobFailures: [WorkloadID: JobFailures]
+    let jobFailures: [WorkloadID: JobFailureCount]
 
-    package init(cluster present: Cluster, policy: Policy, campaign: Campaign, run: String? = nil) {
+    package init(cluster present: Cluster, policy: MaintenancePolicy, campaign: PlanRequest, run: String? = nil) {
         let foreseen = campaign.foreseen(in: present)
         let cluster = foreseen.renewed
         self.cluster = cluster
@@ -59,9 +59,9 @@ package struct PlanVerifier: Sendable {
         )
         controlPlane = cluster.controlPlane
         foreignWork = cluster.foreignWork
-        groups = NodeGroups(cluster.nodes, pools: policy.pools)
+        groups = NodeGroupSizes(cluster.nodes, pools: policy.pools)
         anchored = cluster.nodeBoundServices
-        var selections = PodSelections()
+        var selections = PodSelectorQueries()
         var interPodAffinity = InterPodAffinity(cluster, &selections)
         var topologySpreads = PodTopologySpread(cluster, &selections)
         selections.fill(from: cluster)
@@ -73,14 +73,14 @@ package struct PlanVerifier: Sendable {
         volumeDrivers = Set(cluster.volumeLimits.values.flatMap(\.keys))
         promised = Self.promises(in: cluster, nodeIndices)
         soleNodeWebhookPods = cluster.soleNodeWebhookPods
-        caveats = Caveats(cluster)
-        images = ImageCensus(cluster)
+        caveats = EvictionRiskFinder(cluster)
+        images = ImageRequirementsFinder(cluster)
         let failures = policy.jobs.letsJobsEnd ? [:] : cluster.workloads.compactMapValues(\.jobFailures)
         jobFailures = failures.filter { $0.value.count >= $0.value.limit }
     }
 
     /// For a plan that no run has begun: every cordon is foreign, except those that the policy accepts.
-    package init(beforeRunOn cluster: Cluster, policy: Policy, campaign: Campaign) {
+    package init(beforeRunOn cluster: Cluster, policy: MaintenancePolicy, campaign: PlanRequest) {
         let accepted = policy.ownCordons(in: cluster)
         self.init(cluster: cluster.namingCordons(except: nil, accepting: accepted), policy: policy, campaign: campaign)
         ownCordons = accepted
@@ -100,8 +100,8 @@ package struct PlanVerifier: Sendable {
     /// The policy and the campaign are the verifier's, whatever the plan says of its own.
     ///
     /// - Parameter moment: when waivers must hold; nil means when the plan was made.
-    package func brokenClaims(of plan: Plan, at moment: Instant? = nil) -> [BrokenClaim] {
-        var replay = Replay(of: self, at: moment ?? plan.createdAt)
+    package func brokenClaims(of plan: Plan, at moment: Instant? = nil) -> [PlanViolation] {
+        var replay = WaveReplay(of: self, at: moment ?? plan.createdAt)
         let order = orderFaults(plan.waves)
         return zip(plan.waves, order).flatMap { wave, orderFaults in
             // A copy costs something, and most waves let nobody wait.
@@ -114,8 +114,8 @@ package struct PlanVerifier: Sendable {
     /// Checks one wave on the cluster as it is, after `settled` nodes have been serviced.
     ///
     /// - Parameter moment: when waivers must hold; nil lets none count.
-    package func brokenClaims(of wave: Wave, settled: Set<String>, at moment: Instant? = nil) -> [BrokenClaim] {
-        var replay = Replay(of: self, at: moment, settled: settled)
+    package func brokenClaims(of wave: Wave, settled: Set<String>, at moment: Instant? = nil) -> [PlanViolation] {
+        var replay = WaveReplay(of: self, at: moment, settled: settled)
         return replay.perform(wave)
     }
 
@@ -131,14 +131,14 @@ package struct PlanVerifier: Sendable {
     package func refutation(
         of nodes: [String],
         rounds: Int,
-        placements: [Move]?,
+        placements: [PlannedMove]?,
         settled: Set<String> = [],
         wave number: Int = 1,
         version: Version? = nil,
         remaining: Set<String> = [],
         at moment: Instant? = nil
-    ) -> [BrokenClaim] {
-        var replay = Replay(of: self, at: moment, settled: settled)
+    ) -> [PlanViolation] {
+        var replay = WaveReplay(of: self, at: moment, settled: settled)
         let version = version ?? campaign.targetVersion
         let wave = Wave(number: number, rounds: rounds, nodes: nodes, moves: placements ?? [], version: version)
         let order = replay.leaderFaults(wave, remaining: remaining)

@@ -38,9 +38,9 @@ struct PodTopologySpread: Sendable {
     /// By rule.
     private var questions: [Int] = []
     /// By topology key.
-    private(set) var domains: [String: LabelDomains] = [:]
+    private(set) var domains: [String: TopologyLabelValueIndex] = [:]
 
-    init(_ cluster: Cluster, _ selections: inout PodSelections) {
+    init(_ cluster: Cluster, _ selections: inout PodSelectorQueries) {
         ofPod = Array(repeating: [], count: cluster.pods.count)
         var groundNumbers: [NodeInclusionPolicies: Int] = [:]
         var ruleNumbers: [Rule: Int] = [:]
@@ -76,7 +76,7 @@ struct PodTopologySpread: Sendable {
     }
 
     /// Takes the answers over, once the selections are filled.
-    mutating func fill(from selections: PodSelections, cluster: Cluster) {
+    mutating func fill(from selections: PodSelectorQueries, cluster: Cluster) {
         selected = questions.map { selections.pods[$0].filter { !cluster.pods[$0].terminating } }
     }
 }
@@ -94,7 +94,7 @@ extension PodTopologySpread {
         let mindsCordon: Bool
 
         /// A cordoned node has a taint by which taints are honored; pods that tolerate it do not mind.
-        init(_ ground: NodeInclusionPolicies, nodes: [Node], domains: [String: LabelDomains]) {
+        init(_ ground: NodeInclusionPolicies, nodes: [Node], domains: [String: TopologyLabelValueIndex]) {
             let cordon = Taint(key: Taint.unschedulableKey, effect: .noSchedule)
             let mindsCordon = ground.tolerations.map { !$0.contains { $0.tolerates(cordon) } } ?? false
             self.mindsCordon = mindsCordon

@@ -3,8 +3,8 @@ import ClusterModel
 /// The version skew policy of Kubernetes: <https://kubernetes.io/releases/version-skew-policy/>.
 ///
 /// An API server is taken to be at the version of the kubelet beside it where its own pod tells of no other.
-extension PlanVerifier.Replay {
-    func skewFaults(_ wave: Wave) -> [BrokenClaim] {
+extension PlanVerifier.WaveReplay {
+    func skewFaults(_ wave: Wave) -> [PlanViolation] {
         guard let target = version(of: wave) else { return [] }
         let members = members(of: wave)
         var claims = members.compactMap { downgrade(of: $0, to: target, wave: wave.number) }
@@ -24,20 +24,20 @@ extension PlanVerifier.Replay {
         return claims
     }
 
-    private func downgrade(of index: Int, to target: Version, wave: Int) -> BrokenClaim? {
+    private func downgrade(of index: Int, to target: Version, wave: Int) -> PlanViolation? {
         guard let version = versions[index] else { return .skew(node(index).name, .unknownVersion, wave: wave) }
         guard target < version, !version.satisfies(target) else { return nil }
         return .skew(node(index).name, .downgrade(from: version, to: target), wave: wave)
     }
 
     /// By what the node says itself: the versions on the way need not name the distribution.
-    private func otherDistribution(of index: Int, than target: Version, wave: Int) -> BrokenClaim? {
+    private func otherDistribution(of index: Int, than target: Version, wave: Int) -> PlanViolation? {
         guard let version = node(index).kubeletVersion, version.cannotBecome(target) else { return nil }
         return .skew(node(index).name, .otherDistribution(from: version, to: target), wave: wave)
     }
 
     /// An API server may be newer than the kubelet beside it, and the campaign's own version older.
-    private func serverDowngrade(of index: Int, wave: Int) -> BrokenClaim? {
+    private func serverDowngrade(of index: Int, wave: Int) -> PlanViolation? {
         let stated = verifier.cluster.serverBehaviours[node(index).name] ?? verifier.cluster.serverVersion
         guard let wanted = verifier.campaign.targetVersion, let stated, servesAPI(index),
             stated.isOfLaterMinor(than: wanted)
@@ -47,7 +47,7 @@ extension PlanVerifier.Replay {
 
     /// API servers stay within one minor of each other, those too that the plan leaves alone: every one of them goes
     /// through each minor before any goes on.
-    private func controlPlaneSkew(to target: Version, wave: Int) -> [BrokenClaim] {
+    private func controlPlaneSkew(to target: Version, wave: Int) -> [PlanViolation] {
         controlPlane.compactMap { index in
             guard let server = servers[index] else { return .skew(node(index).name, .unknownVersion, wave: wave) }
             if let ahead = target.minorsAhead(of: server), ahead <= 1 { return nil }
@@ -58,7 +58,7 @@ extension PlanVerifier.Replay {
     /// Kubelets that an API server at `target` leaves too far behind; servers from 1.28 on allow three minors, and k0s one.
     ///
     /// Machines that are down run none, and virtual nodes have none.
-    private func lagging(behind target: Version, wave: Int) -> [BrokenClaim] {
+    private func lagging(behind target: Version, wave: Int) -> [PlanViolation] {
         let newest = (apiServers + [target]).max() ?? target
         let usual = (newest.major, newest.minor) >= (1, 28) ? 3 : 2
         let kubelets = versions.indices.filter { !servesAPI($0) && node($0).ready && !node($0).isVirtual }
@@ -72,7 +72,7 @@ extension PlanVerifier.Replay {
     }
 
     /// An API server that behaves as an older version (`--emulated-version`) is of that version to its kubelets.
-    private func emulationFaults(_ members: [Int], _ target: Version, wave: Int) -> [BrokenClaim] {
+    private func emulationFaults(_ members: [Int], _ target: Version, wave: Int) -> [PlanViolation] {
         // To end that is what such a campaign is for; the workers come once every server is raised, as in any upgrade.
         if verifier.campaign.step?.kind == .confirm { return [] }
         guard let emulated = verifier.cluster.emulatedVersion, target.isOfLaterMinor(than: emulated) else { return [] }
@@ -81,7 +81,7 @@ extension PlanVerifier.Replay {
         }
     }
 
-    private func workerSkew(of index: Int, to target: Version, wave: Int) -> BrokenClaim? {
+    private func workerSkew(of index: Int, to target: Version, wave: Int) -> PlanViolation? {
         guard let oldest = apiServers.min() else {
             // It is at least as new as every kubelet that it had before the campaign.
             let newest = verifier.cluster.nodes.compactMap(\.kubeletVersion).max()

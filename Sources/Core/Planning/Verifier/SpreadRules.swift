@@ -1,16 +1,16 @@
 import ClusterModel
 
 /// The plugin PodTopologySpread, for `DoNotSchedule`.
-extension PlanVerifier.Replay {
+extension PlanVerifier.WaveReplay {
     /// Every moved pod's domain exceeds the emptiest one by no more than the skew allows.
     ///
     /// Pods that wait for their own node are nowhere while the others are placed, but for those that are the last to leave it.
     mutating func spreadFaults(
         _ fates: WaveEvictions
-    ) -> [(arrival: (pod: Int, node: Int), fault: BrokenClaim.TargetFault)] {
+    ) -> [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] {
         let absent = fates.waiting.subtracting(lastToLeave(fates))
-        var tallies: [Int: SpreadTally] = [:]
-        var faults: [(arrival: (pod: Int, node: Int), fault: BrokenClaim.TargetFault)] = []
+        var tallies: [Int: SpreadCounts] = [:]
+        var faults: [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] = []
         for arrival in fates.arrivals {
             for number in verifier.topologySpreads.ofPod[arrival.pod] {
                 let field = field(number)
@@ -27,9 +27,9 @@ extension PlanVerifier.Replay {
         _ number: Int,
         on node: Int,
         _ field: PodTopologySpread.EligibleDomains,
-        _ tally: SpreadTally
+        _ tally: SpreadCounts
     )
-        -> BrokenClaim.TargetFault?
+        -> PlanViolation.DestinationNodeViolation?
     {
         let rule = verifier.topologySpreads.rules[number]
         let labels = verifier.cluster.nodes[node].labels
@@ -39,7 +39,7 @@ extension PlanVerifier.Replay {
         let spread = rule.spread
         let least = tally.domains < spread.minDomains ?? 1 ? 0 : tally.least
         if count - least <= spread.maxSkew { return nil }
-        let domain = BrokenClaim.Domain(key: spread.topologyKey, value: labels[spread.topologyKey] ?? "")
+        let domain = PlanViolation.TopologyDomain(key: spread.topologyKey, value: labels[spread.topologyKey] ?? "")
         return .spread(in: domain, pods: count, least: least, maxSkew: spread.maxSkew)
     }
 
@@ -72,9 +72,9 @@ extension PlanVerifier.Replay {
         _ field: PodTopologySpread.EligibleDomains,
         _ fates: WaveEvictions,
         absent: Set<Int>
-    ) -> SpreadTally {
+    ) -> SpreadCounts {
         let shut = field.mindsCordon ? fates.members : []
-        var tally = SpreadTally(counts: Array(repeating: 0, count: field.width))
+        var tally = SpreadCounts(counts: Array(repeating: 0, count: field.width))
         var taken: [Int] = []
         for pod in verifier.topologySpreads.selected[number] where !absent.contains(pod) {
             guard let node = home[pod], !shut.contains(node), let domain = field.domain[node] else { continue }
@@ -89,7 +89,7 @@ extension PlanVerifier.Replay {
 }
 
 /// How the pods of a spread stand at one moment.
-private struct SpreadTally {
+private struct SpreadCounts {
     /// By domain: how many selected pods stand there.
     var counts: [Int]
     /// Domains that have a node which counts.

@@ -3,22 +3,23 @@ import ClusterModel
 /// The plugins VolumeBinding (a volume's node affinity, claims bound or waiting for their pod), VolumeZone (its zone
 /// labels) and VolumeRestrictions (`ReadWriteOncePod`); that a `ReadWriteOnce` volume attaches to one node is the
 /// attach-detach controller's rule.
-extension PlanVerifier.Replay {
-    func volumeFaults(of pod: Int, on node: Int) -> [BrokenClaim.TargetFault] {
+extension PlanVerifier.WaveReplay {
+    func volumeFaults(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let id = self.pod(pod).id
-        return verifier.cluster.pods[pod].claims.flatMap { name -> [BrokenClaim.TargetFault] in
+        return verifier.cluster.pods[pod].claims.flatMap { name -> [PlanViolation.DestinationNodeViolation] in
             let claim = ClaimID(namespace: id.namespace, name: name)
             guard let volume = verifier.cluster.volumes[claim] else {
                 return verifier.cluster.missingKinds.contains(.volumes) ? [] : [.unknownVolume(claim)]
             }
             if volume.binding == .unbound { return [.unboundVolume(claim)] }
-            let faults: [BrokenClaim.TargetFault] = volume.allows(self.node(node)) ? [] : [.unreachableVolume(claim)]
+            let faults: [PlanViolation.DestinationNodeViolation] =
+                volume.allows(self.node(node)) ? [] : [.unreachableVolume(claim)]
             return faults + sharingFaults(of: volume, pod: pod, node: node)
         } + volumeLimitFaults(of: pod, on: node) + diskFaults(of: pod, on: node)
     }
 
     /// Disks that pods name themselves (VolumeRestrictions).
-    private func diskFaults(of pod: Int, on node: Int) -> [BrokenClaim.TargetFault] {
+    private func diskFaults(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         verifier.cluster.pods[pod].exclusiveDisks.compactMap { disk in
             let other = podsOnNode[node].first { other in
                 other != pod && verifier.cluster.pods[other].exclusiveDisks.contains(where: disk.conflicts)
@@ -36,7 +37,7 @@ extension PlanVerifier.Replay {
 
     /// The plugin NodeVolumeLimits: a volume counts once, however many pods of the node use it. Where its driver has not
     /// registered, nobody attaches it.
-    private func volumeLimitFaults(of pod: Int, on node: Int) -> [BrokenClaim.TargetFault] {
+    private func volumeLimitFaults(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let drivers = verifier.volumeDrivers
         let own = attached(by: pod).filter { drivers.contains($0.driver) }
         if own.isEmpty { return [] }
@@ -60,7 +61,7 @@ extension PlanVerifier.Replay {
         return pod.mountsVolumes ? Set(verifier.cluster.volumes(of: pod).compactMap(AttachedVolume.init)) : []
     }
 
-    private func sharingFaults(of volume: Volume, pod: Int, node: Int) -> [BrokenClaim.TargetFault] {
+    private func sharingFaults(of volume: Volume, pod: Int, node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let others = verifier.claimUsers[volume.claim, default: []].filter { $0 != pod }
         if volume.isForOnePod, let other = others.first(where: { home[$0] != nil || self.pod($0).node == nil }) {
             return [.takenVolume(volume.claim, by: self.pod(other).id)]
@@ -88,9 +89,9 @@ private struct AttachedVolume: Hashable {
     }
 }
 
-extension PlanVerifier.Replay {
+extension PlanVerifier.WaveReplay {
     /// A volume for one node stays attached as long as one of its pods is left there, so they can only leave at once.
-    func detachmentFaults(_ fates: PlanVerifier.Replay.WaveEvictions, wave: Int) -> [BrokenClaim] {
+    func detachmentFaults(_ fates: PlanVerifier.WaveReplay.WaveEvictions, wave: Int) -> [PlanViolation] {
         var users: [ClaimID: [(pod: Int, node: Int)]] = [:]
         for arrival in fates.arrivals {
             for volume in verifier.cluster.volumes(of: pod(arrival.pod)) where volume.attachesToOneNode {
@@ -98,14 +99,14 @@ extension PlanVerifier.Replay {
             }
         }
         return users.sorted { $0.key < $1.key }.flatMap { claim, arrivals in
-            Set(arrivals.flatMap { counted($0.pod) }).sorted().compactMap { limit -> BrokenClaim? in
+            Set(arrivals.flatMap { counted($0.pod) }).sorted().compactMap { limit -> PlanViolation? in
                 let matchingPods = arrivals.filter { counted($0.pod).contains(limit) }
                 if matchingPods.count <= max(1, allowed[limit]) || verifier.disruptionsAllowed.limits[limit].isNodewise
                 {
                     return nil
                 }
                 let (first, next) = (matchingPods[0], matchingPods[1])
-                let fault = BrokenClaim.TargetFault.attachedVolume(
+                let fault = PlanViolation.DestinationNodeViolation.attachedVolume(
                     claim,
                     by: pod(next.pod).id,
                     node: homeName(next.pod) ?? ""

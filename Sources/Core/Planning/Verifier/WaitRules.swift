@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Pods that wait for their own node without a waiver: somebody makes them again, the node takes them back, their budgets
 /// bear it, and nobody else could have taken them.
-extension PlanVerifier.Replay {
+extension PlanVerifier.WaveReplay {
     func mayWaitForNode(_ pod: Int) -> Bool {
         verifier.campaign.letsPodsWait && verifier.cluster.pods[pod].mayWaitForNode
             && !verifier.soleNodeWebhookPods.contains(self.pod(pod).id) && !mayBeMisscheduled(pod)
@@ -20,7 +20,7 @@ extension PlanVerifier.Replay {
         }
     }
 
-    func waitFaults(_ wave: Wave, _ fates: WaveEvictions, evicted: [[Int]]) -> [BrokenClaim] {
+    func waitFaults(_ wave: Wave, _ fates: WaveEvictions, evicted: [[Int]]) -> [PlanViolation] {
         if fates.waiting.isEmpty { return [] }
         let ended = Set(fates.ended)
         let leaving = evicted.joined().filter { !ended.contains($0) }
@@ -31,23 +31,23 @@ extension PlanVerifier.Replay {
             accepted.map { ($0, neighbour(keptBy: $0, among: leaving, fates.waiting)) }
             + waiting.map { ($0, companion(of: $0, among: leaving, fates.waiting)) }
         return crowdedReturns(fates, wave: wave.number)
-            + others.flatMap { pod, other -> [BrokenClaim] in
+            + others.flatMap { pod, other -> [PlanViolation] in
                 let company = other.map {
-                    BrokenClaim.move(self.pod(pod).id, .waitsBeside(self.pod($0).id), wave: wave.number)
+                    PlanViolation.move(self.pod(pod).id, .waitsBeside(self.pod($0).id), wave: wave.number)
                 }
                 return [lostReturn(of: pod, wave: wave.number), company].compactMap(\.self)
             }
     }
 
     /// A waiver lets a pod be away as long as its node, and not for ever.
-    private func lostReturn(of pod: Int, wave: Int) -> BrokenClaim? {
+    private func lostReturn(of pod: Int, wave: Int) -> PlanViolation? {
         guard let node = home[pod].map(node) else { return nil }
         return returnFault(of: pod, to: node).map { .target(self.pod(pod).id, to: node.name, $0, wave: wave) }
     }
 
     /// Nodes without room for all pods that wait for them. A recreated pod may be larger than before, and a pod that waits for
     /// another node may come first.
-    private func crowdedReturns(_ fates: WaveEvictions, wave: Int) -> [BrokenClaim] {
+    private func crowdedReturns(_ fates: WaveEvictions, wave: Int) -> [PlanViolation] {
         fates.members.sorted().compactMap { index in
             let own = podsOnNode[index].filter(fates.waiting.contains)
             if own.isEmpty { return nil }
@@ -85,7 +85,7 @@ extension PlanVerifier.Replay {
 
     /// What would keep a pod from the node on which it ran; taints that tell of the node's state go when it is back, and somebody
     /// else's cordon stays.
-    private func returnFault(of pod: Int, to node: Node) -> BrokenClaim.TargetFault? {
+    private func returnFault(of pod: Int, to node: Node) -> PlanViolation.DestinationNodeViolation? {
         if node.unschedulable, !isOwnCordon(node) { return .unschedulable }
         var back = node
         back.taints.removeAll { $0.key.hasPrefix("node.kubernetes.io/") }
@@ -164,7 +164,7 @@ extension PlanVerifier.Replay {
         let users = verifier.claimUsers
         let isTied = (volumes + others).contains { $0.attachesToOneNode && users[$0.claim, default: []].count > 1 }
         return !isTied && volumes.map(\.driver) == others.map(\.driver)
-            && Set(volumes.map(VolumeReach.init)) == Set(others.map(VolumeReach.init))
+            && Set(volumes.map(VolumeNodeConstraints.init)) == Set(others.map(VolumeNodeConstraints.init))
     }
 
     /// The limits that count its eviction.
@@ -178,21 +178,21 @@ extension PlanVerifier.Replay {
 }
 
 /// What ties a volume to some of the nodes.
-private struct VolumeReach: Hashable {
+private struct VolumeNodeConstraints: Hashable {
     var nodes: [NodeSelectorTerm]
     var topology: [String: Set<String>]
 
     init(_ volume: Volume) { (nodes, topology) = (volume.nodeAffinity, volume.topology) }
 }
 
-extension PlanVerifier.Replay {
+extension PlanVerifier.WaveReplay {
     /// How many nodes are tried for each pod that waits.
     private static let tries = 4
 
     /// Pods that wait though another node could take them, the rest of the wave being as it is.
     ///
     /// Asked of the state before a wave that holds otherwise.
-    func needlessWaits(in wave: Wave) -> [BrokenClaim] {
+    func needlessWaits(in wave: Wave) -> [PlanViolation] {
         wave.moves.indices.compactMap { index in
             let move = wave.moves[index]
             guard move.to == move.from, let pod = verifier.cluster.place(of: move.pod), mayWaitForNode(pod),
@@ -213,7 +213,7 @@ extension PlanVerifier.Replay {
     }
 
     /// A pod that waits misses one that it needs on its return. The scheduler places the needed one all the same.
-    private func isLonelyReturn(_ claim: BrokenClaim, in wave: Wave) -> Bool {
+    private func isLonelyReturn(_ claim: PlanViolation, in wave: Wave) -> Bool {
         guard case .target(let pod, _, .affinity, _) = claim else { return false }
         return wave.moves.contains { $0.pod == pod && $0.to == $0.from }
     }

@@ -1,12 +1,12 @@
 import ClusterModel
 
 /// The waivers of a policy that hold at one moment.
-struct WaivedRules: Sendable {
+struct VerifierWaivers: Sendable {
     private let waivers: [Waiver]
     /// Nodes whose present cordon is the one that the plan's author has accepted.
     let ownCordons: Set<String>
 
-    init(_ policy: Policy, ownCordons: [Waiver], at moment: Instant?) {
+    init(_ policy: MaintenancePolicy, ownCordons: [Waiver], at moment: Instant?) {
         func holds(_ waiver: Waiver) -> Bool { moment.map { $0 < waiver.expires } ?? false }
         waivers = policy.waivers.filter { holds($0) && $0.cordonOwner == nil }
         self.ownCordons = Set(ownCordons.filter(holds).map(\.subject))
@@ -17,7 +17,7 @@ struct WaivedRules: Sendable {
     }
 
     /// A waived limit lets one go at a time where it would let none.
-    func allowed(by limit: PlanVerifier.DisruptionsAllowed.Limit) -> Int {
+    func allowed(by limit: PlanVerifier.DisruptionsAllowed.BudgetAllowance) -> Int {
         waivers.isEmpty || !cover(Self.limits, [limit.subject]) ? limit.allowed : max(limit.allowed, 1)
     }
 
@@ -28,7 +28,7 @@ struct WaivedRules: Sendable {
     ]
 }
 
-extension PlanVerifier.Replay {
+extension PlanVerifier.WaveReplay {
     /// The pod may end without being made again.
     func waivesBare(_ pod: Int) -> Bool {
         let place = home[pod].map { [node($0).name] } ?? []
@@ -43,7 +43,7 @@ extension PlanVerifier.Replay {
 
     /// The pod may wait for its own node, if that comes back: without some pods nobody could uncordon it.
     func waivesPlace(_ pod: Int) -> Bool {
-        verifier.campaign.letsPodsWait && waivers.cover(WaivedRules.places, self.pod(pod).waiverSubjects)
+        verifier.campaign.letsPodsWait && waivers.cover(VerifierWaivers.places, self.pod(pod).waiverSubjects)
             && !verifier.soleNodeWebhookPods.contains(self.pod(pod).id)
     }
 

@@ -1,6 +1,6 @@
 import ClusterModel
 
-extension PlanVerifier.Replay {
+extension PlanVerifier.WaveReplay {
     /// What becomes of the pods that a wave evicts.
     struct WaveEvictions {
         /// Made again on another node.

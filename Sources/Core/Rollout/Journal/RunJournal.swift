@@ -6,11 +6,11 @@ package import ClusterModel
 package protocol RunJournal: Sendable {
     func begin(_ run: RunRecord) async throws
     /// Writes the intent before its effect.
-    func intend(_ effect: Effect, run: String, at instant: Instant) async throws
+    func intend(_ effect: RunEffect, run: String, at instant: Instant) async throws
     /// Writes an outcome.
-    func record(_ event: Event, run: String, at instant: Instant) async throws
+    func record(_ event: RunEvent, run: String, at instant: Instant) async throws
     /// Writes what was seen of the workloads' health.
-    func observe(_ samples: [HealthSample], run: String) async throws
+    func observe(_ samples: [RunHealthSample], run: String) async throws
 
     /// The runs there are, the one that was begun here last first; those of other machines follow, the newest first.
     func runs() async throws -> [RunRecord]
@@ -20,7 +20,7 @@ package protocol RunJournal: Sendable {
     func story(of run: String) async throws -> [RecordedEvent]
     /// What this record's part in the run is called where others speak of it; nil where it has no name.
     func term(of run: String) async throws -> String?
-    func samples(of run: String) async throws -> [HealthSample]
+    func samples(of run: String) async throws -> [RunHealthSample]
     /// The run's intents to evict or delete a pod, the earliest first; empty if the journal keeps no intents.
     func evictionRequests(of run: String) async throws -> [EvictionRequest]
 
@@ -69,16 +69,16 @@ package struct RunRecord: Hashable, Sendable, Codable {
 
 package struct RecordedEvent: Hashable, Sendable, Codable {
     package var at: Instant
-    package var event: Event
+    package var event: RunEvent
 
-    package init(at: Instant, event: Event) {
+    package init(at: Instant, event: RunEvent) {
         self.at = at
         self.event = event
     }
 }
 
 /// What was seen of a workload, or of a budget, from a moment on.
-package struct HealthSample: Hashable, Sendable, Codable {
+package struct RunHealthSample: Hashable, Sendable, Codable {
     package enum Subject: Hashable, Sendable, Codable {
         case workload(WorkloadID)
         case budget(BudgetID)

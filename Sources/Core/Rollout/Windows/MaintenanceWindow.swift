@@ -12,9 +12,9 @@ package struct MaintenanceWindow: Hashable, Sendable {
     package var start: Int
     /// Minutes from midnight; at or before `start` it is on the next day.
     package var end: Int
-    package var zone: ZoneClock
+    package var zone: TimeZoneTable
 
-    package init(days: Set<Int>, start: Int, end: Int, zone: ZoneClock) {
+    package init(days: Set<Int>, start: Int, end: Int, zone: TimeZoneTable) {
         self.days = days
         self.start = start
         self.end = end
@@ -91,7 +91,7 @@ package struct WindowSchedule: Hashable, Sendable {
     /// The moment by the clocks of the first window's zone.
     package func text(_ instant: Instant) -> String { zone.text(instant + (.zero - lead)) }
 
-    private var zone: ZoneClock { windows.first?.zone ?? .utc }
+    private var zone: TimeZoneTable { windows.first?.zone ?? .utc }
 
     private func openings(around now: Instant) -> [MaintenanceWindow.Span] {
         let spans = windows.flatMap { $0.spans(around: now) }.sorted { ($0.start, $0.end) < ($1.start, $1.end) }

@@ -2,14 +2,14 @@ package import ClusterModel
 
 /// Which waves of a plan fit into which opening of the maintenance windows.
 package struct WindowCalendar: Hashable, Sendable {
-    package struct Opening: Hashable, Sendable {
+    package struct ScheduledWindow: Hashable, Sendable {
         package var start: Instant
         package var end: Instant
         /// The numbers of the waves, in their order.
         package var waves: [Int]
     }
 
-    package private(set) var openings: [Opening] = []
+    package private(set) var openings: [ScheduledWindow] = []
     /// The first wave that is longer than every opening of the next two weeks; nil where there is none.
     package private(set) var tooLong: Int?
 
@@ -25,7 +25,7 @@ package struct WindowCalendar: Hashable, Sendable {
                 tooLong = wave.number
                 return
             }
-            if openings.last?.end != end { openings.append(Opening(start: start, end: end, waves: [])) }
+            if openings.last?.end != end { openings.append(ScheduledWindow(start: start, end: end, waves: [])) }
             openings[openings.count - 1].waves.append(wave.number)
             free = start + wave.time + wave.soak
         }

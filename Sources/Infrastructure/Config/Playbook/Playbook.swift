@@ -6,7 +6,7 @@ package struct Playbook: Codable, Hashable, Sendable {
     package var inputs: [PlaybookInput]
     /// Says whether a node has anything to be done on it, by its exit code: 0 yes, 1 no; nil where every node has.
     package var needed: String?
-    package var stages: [PlaybookStage]
+    package var stages: [PlaybookStepsForRoles]
     /// How long a node may take to come back from a reboot.
     package var rebootTimeout: Duration
     /// The only nodes it may run on; nil for any.
@@ -26,7 +26,7 @@ package struct Playbook: Codable, Hashable, Sendable {
         description: String = "",
         inputs: [PlaybookInput] = [],
         needed: String? = nil,
-        stages: [PlaybookStage],
+        stages: [PlaybookStepsForRoles],
         rebootTimeout: Duration = defaultRebootTimeout,
         nodes: [PlaybookNodeName]? = nil,
         needsPatch: Bool = false,
@@ -44,17 +44,17 @@ package struct Playbook: Codable, Hashable, Sendable {
     }
 
     /// The steps for a node of this role, in order; empty where the playbook has none for it.
-    package func steps(for role: PlaybookRole) -> [PlaybookStep] {
+    package func steps(for role: PlaybookNodeRole) -> [PlaybookStep] {
         stages.filter { $0.roles.contains(role) }.flatMap(\.steps)
     }
 
     /// What is done on a node of this role while it is still in service, before any node leaves it.
-    package func preparations(for role: PlaybookRole) -> [PlaybookStep] {
+    package func preparations(for role: PlaybookNodeRole) -> [PlaybookStep] {
         stages.filter { $0.roles.contains(role) }.flatMap(\.prepare)
     }
 
     /// The scripts that check a machine of this role and change nothing.
-    package func preflight(for role: PlaybookRole) -> [PlaybookStep] {
+    package func preflight(for role: PlaybookNodeRole) -> [PlaybookStep] {
         stages.filter { $0.roles.contains(role) }.flatMap(\.preflight)
     }
 
@@ -78,15 +78,15 @@ package struct Playbook: Codable, Hashable, Sendable {
                 column: node.column,
                 path: "nodes[\(index)]",
                 message: "the cluster has no node `\(node.name)`",
-                fix: Suggestion.nearest(to: node.name, in: candidates).map { "did you mean `\($0)`?" }
+                fix: SpellingSuggestion.nearest(to: node.name, in: candidates).map { "did you mean `\($0)`?" }
             )
         }
     }
 }
 
 /// Steps for some of the roles.
-package struct PlaybookStage: Codable, Hashable, Sendable {
-    package var roles: Set<PlaybookRole>
+package struct PlaybookStepsForRoles: Codable, Hashable, Sendable {
+    package var roles: Set<PlaybookNodeRole>
     /// Scripts that only look. They run in `plan --ssh`, and at the start of a run.
     package var preflight: [PlaybookStep]
     /// Done before any node leaves service.
@@ -95,7 +95,7 @@ package struct PlaybookStage: Codable, Hashable, Sendable {
     package var steps: [PlaybookStep]
 
     package init(
-        roles: Set<PlaybookRole> = Set(PlaybookRole.allCases),
+        roles: Set<PlaybookNodeRole> = Set(PlaybookNodeRole.allCases),
         preflight: [PlaybookStep] = [],
         prepare: [PlaybookStep] = [],
         steps: [PlaybookStep] = []

@@ -12,7 +12,7 @@ package struct PlaybookCatalog: Encodable, Sendable {
     /// The files of shell functions that `include` takes.
     let library: [String]
 
-    package init() throws(YAMLProblems) {
+    package init() throws(YAMLValidationError) {
         var entries: [Entry] = []
         for name in Self.names {
             guard let playbook = try Self.playbook(named: name) else { continue }
@@ -28,7 +28,7 @@ package struct PlaybookCatalog: Encodable, Sendable {
         names.contains(name) ? BuiltInPlaybooks.text(of: name) : nil
     }
 
-    package static func playbook(named name: String) throws(YAMLProblems) -> Playbook? {
+    package static func playbook(named name: String) throws(YAMLValidationError) -> Playbook? {
         guard let text = text(named: name) else { return nil }
         return try Playbook.load(file: name, text: text)
     }

@@ -41,7 +41,7 @@ package enum PlaybookInputProblem: Hashable, Sendable, CustomStringConvertible {
         case .containsNUL(let name):
             "input \(name) contains a NUL character, which no environment variable can hold"
         case .tooLong(let name, let bytes):
-            "input \(name) has \(bytes) bytes, more than the \(PlaybookScript.longestText) that a variable may have"
+            "input \(name) has \(bytes) bytes, more than the \(RemoteScriptRenderer.longestText) that a variable may have"
         }
     }
 }
@@ -63,7 +63,7 @@ extension Playbook {
     package func resolveInputs(given: [String: String]) throws(PlaybookInputError) -> [String: String] {
         let known = inputs.map(\.name)
         var problems = given.keys.sorted().filter { !known.contains($0) }.map { name in
-            PlaybookInputProblem.unknown(name: name, nearest: Suggestion.nearest(to: name, in: known))
+            PlaybookInputProblem.unknown(name: name, nearest: SpellingSuggestion.nearest(to: name, in: known))
         }
         var values: [String: String] = [:]
         for input in inputs {
@@ -73,7 +73,7 @@ extension Playbook {
             let value = given[input.name] ?? input.default ?? ""
             values[input.name] = value
             if value.utf8.contains(0) { problems.append(.containsNUL(name: input.name)) }
-            if value.utf8.count > PlaybookScript.longestText {
+            if value.utf8.count > RemoteScriptRenderer.longestText {
                 problems.append(.tooLong(name: input.name, bytes: value.utf8.count))
             }
         }

@@ -7,7 +7,7 @@ extension Playbook {
     /// - Parameters:
     ///   - file: The name to use in complaints.
     ///   - text: The playbook, or a ``ResolvedPlaybookText``.
-    package static func load(file: String, text: String) throws(YAMLProblems) -> Playbook {
+    package static func load(file: String, text: String) throws(YAMLValidationError) -> Playbook {
         try resolve(file: file, text: text) { _ in nil }.playbook
     }
 
@@ -16,8 +16,8 @@ extension Playbook {
         file: String,
         text: String,
         read: @escaping ReadFile
-    ) throws(YAMLProblems) -> (playbook: Playbook, text: ResolvedPlaybookText) {
-        let includes = IncludeResolver(file: file, text: text, read: read)
+    ) throws(YAMLValidationError) -> (playbook: Playbook, text: ResolvedPlaybookText) {
+        let includes = PlaybookIncludeResolver(file: file, text: text, read: read)
         let playbook = try PlaybookReader(file: file, includes: includes, isIncluded: false).read(includes.resolved.own)
         return (playbook, includes.resolved)
     }
@@ -26,15 +26,15 @@ extension Playbook {
 /// Turns the parts of a playbook document into values.
 struct PlaybookReader {
     let file: String
-    let includes: IncludeResolver
+    let includes: PlaybookIncludeResolver
     /// An included file needs no name.
     let isIncluded: Bool
 
     /// A stage, and the place to complain at for each of its preparations and steps.
-    private typealias LocatedStage = (stage: PlaybookStage, places: [LocatedYAML])
+    private typealias LocatedStepsForRoles = (stage: PlaybookStepsForRoles, places: [LocatedYAML])
 
-    func read(_ text: String) throws(YAMLProblems) -> Playbook {
-        let report = YAMLReport(file: file, emptyValue: .refused)
+    func read(_ text: String) throws(YAMLValidationError) -> Playbook {
+        let report = YAMLDiagnosticCollector(file: file, emptyValue: .refused)
         let root = LocatedYAML.root(of: text, report: report)
         if root == nil, report.isEmpty {
             report.add("the playbook is empty", fix: "it needs at least `name` and `steps`", line: 1, column: 1)
@@ -43,10 +43,10 @@ struct PlaybookReader {
     }
 
     private func playbook(_ root: LocatedYAML) -> Playbook? {
-        guard let document = root.mapping(keys: PlaybookSection.document.keys) else { return nil }
+        guard let document = root.mapping(keys: PlaybookYAMLSection.document.keys) else { return nil }
         let name = isIncluded ? "included" : document.required("name").flatMap(Self.identifier)
         var playbook = Playbook(name: name ?? "", stages: [], file: file)
-        var stages: [LocatedStage] = []
+        var stages: [LocatedStepsForRoles] = []
         var needsSteps = true
         for place in document["include"]?.oneOrMore ?? [] {
             switch includes.content(place) {
@@ -109,8 +109,8 @@ struct PlaybookReader {
         _ document: YAMLMapping,
         _ reader: PlaybookStepReader,
         needsSteps: Bool
-    ) -> [LocatedStage]? {
-        var stages: [LocatedStage] = []
+    ) -> [LocatedStepsForRoles]? {
+        var stages: [LocatedStepsForRoles] = []
         switch (document.has("stages"), document.has("steps")) {
         case (true, true):
             document.place.complain("has both `stages` and `steps`", fix: "move the steps into a stage")
@@ -125,19 +125,19 @@ struct PlaybookReader {
             stages = items.compactMap { stage($0, reader) }
         case (false, true):
             guard let steps = document["steps"].flatMap(reader.steps) else { return nil }
-            stages = [(PlaybookStage(steps: steps.map(\.step)), steps.map(\.name))]
+            stages = [(PlaybookStepsForRoles(steps: steps.map(\.step)), steps.map(\.name))]
         }
         if let prepare = document["prepare"].flatMap(reader.preparations) {
-            stages.insert((PlaybookStage(prepare: prepare.map(\.step)), prepare.map(\.name)), at: 0)
+            stages.insert((PlaybookStepsForRoles(prepare: prepare.map(\.step)), prepare.map(\.name)), at: 0)
         }
         if let preflight = document["preflight"].flatMap(reader.preflight) {
-            stages.insert((PlaybookStage(preflight: preflight), []), at: 0)
+            stages.insert((PlaybookStepsForRoles(preflight: preflight), []), at: 0)
         }
         return stages
     }
 
-    private static func stage(_ place: LocatedYAML, _ reader: PlaybookStepReader) -> LocatedStage? {
-        guard let stage = place.mapping(keys: PlaybookSection.stage.keys) else { return nil }
+    private static func stage(_ place: LocatedYAML, _ reader: PlaybookStepReader) -> LocatedStepsForRoles? {
+        guard let stage = place.mapping(keys: PlaybookYAMLSection.stage.keys) else { return nil }
         let roles = stage.required("roles").flatMap(roles)
         let preflight = stage["preflight"].flatMap(reader.preflight) ?? []
         let prepare = stage["prepare"].flatMap(reader.preparations) ?? []
@@ -147,25 +147,30 @@ struct PlaybookReader {
             ? stage["steps"].map(reader.steps) ?? [] : stage.required("steps").flatMap(reader.steps)
         guard let roles, let steps else { return nil }
         return (
-            PlaybookStage(roles: roles, preflight: preflight, prepare: prepare.map(\.step), steps: steps.map(\.step)),
+            PlaybookStepsForRoles(
+                roles: roles,
+                preflight: preflight,
+                prepare: prepare.map(\.step),
+                steps: steps.map(\.step)
+            ),
             (prepare + steps).map(\.name)
         )
     }
 
-    private static func roles(_ place: LocatedYAML) -> Set<PlaybookRole>? {
+    private static func roles(_ place: LocatedYAML) -> Set<PlaybookNodeRole>? {
         guard let items = place.items(of: "roles") else { return nil }
         if items.isEmpty { place.complain("names no role") }
-        var roles: Set<PlaybookRole> = []
+        var roles: Set<PlaybookNodeRole> = []
         for item in items {
-            guard let role = item.choice(PlaybookRole.self) else { continue }
+            guard let role = item.choice(PlaybookNodeRole.self) else { continue }
             if !roles.insert(role).inserted { item.complain("role \(role.rawValue) is named twice") }
         }
         return roles
     }
 
     /// A node's steps are told apart by their names, in the journal as on the screen.
-    private static func reportRepeatedNames(_ stages: [LocatedStage]) {
-        var seen: [PlaybookRole: Set<String>] = [:]
+    private static func reportRepeatedNames(_ stages: [LocatedStepsForRoles]) {
+        var seen: [PlaybookNodeRole: Set<String>] = [:]
         for (stage, places) in stages {
             for (step, place) in zip(stage.prepare + stage.steps, places) {
                 let repeated = stage.roles.sorted { $0.rawValue < $1.rawValue }.filter {
@@ -196,7 +201,7 @@ struct PlaybookReader {
     }
 
     private static func input(_ name: String, _ place: LocatedYAML) -> PlaybookInput? {
-        guard let keys = place.mapping(keys: PlaybookSection.input.keys) else { return nil }
+        guard let keys = place.mapping(keys: PlaybookYAMLSection.input.keys) else { return nil }
         let input = PlaybookInput(
             name: name,
             description: keys["description"]?.line("the description") ?? "",

@@ -1,17 +1,17 @@
 /// What a playbook is made for. An empty list allows everything.
 package struct PlaybookRequirements: Codable, Hashable, Sendable {
     /// The kind of plan.
-    package enum Purpose: String, CaseIterable, Codable, Sendable {
+    package enum SupportedPlanKind: String, CaseIterable, Codable, Sendable {
         case upgrade, maintenance, replace
     }
 
-    package enum Distribution: String, CaseIterable, Codable, Sendable {
+    package enum KubernetesDistributionName: String, CaseIterable, Codable, Sendable {
         case kubeadm, k3s, rke2, k0s, microk8s, talos, kops, openshift, eks, gke, aks
     }
 
-    package var purposes: [Purpose] = []
-    package var distributions: [Distribution] = []
-    package var systems: [SystemFamily] = []
+    package var purposes: [SupportedPlanKind] = []
+    package var distributions: [KubernetesDistributionName] = []
+    package var systems: [OSFamily] = []
     /// A machine needs one program of each inner list.
     package var programs: [[String]] = []
 
@@ -21,7 +21,7 @@ package struct PlaybookRequirements: Codable, Hashable, Sendable {
     ///
     /// - Parameter system: `PRETTY_NAME` of os-release(5), which the kubelet reports as `osImage`.
     package func allows(system: String) -> Bool {
-        systems.isEmpty || SystemFamily(system: system).map(systems.contains) ?? true
+        systems.isEmpty || OSFamily(system: system).map(systems.contains) ?? true
     }
 
     /// One line for each requirement, as a playbook writes it.
@@ -37,12 +37,12 @@ package struct PlaybookRequirements: Codable, Hashable, Sendable {
 extension PlaybookRequirements {
     /// Reads `requires`. A key that stands there replaces the list of an included playbook.
     mutating func read(_ place: LocatedYAML) {
-        guard let keys = place.mapping(keys: PlaybookSection.requires.keys) else { return }
-        if let place = keys["purpose"] { purposes = place.oneOrMore.compactMap { $0.choice(Purpose.self) } }
+        guard let keys = place.mapping(keys: PlaybookYAMLSection.requires.keys) else { return }
+        if let place = keys["purpose"] { purposes = place.oneOrMore.compactMap { $0.choice(SupportedPlanKind.self) } }
         if let place = keys["distributions"] {
-            distributions = place.oneOrMore.compactMap { $0.choice(Distribution.self) }
+            distributions = place.oneOrMore.compactMap { $0.choice(KubernetesDistributionName.self) }
         }
-        if let place = keys["systems"] { systems = place.oneOrMore.compactMap { $0.choice(SystemFamily.self) } }
+        if let place = keys["systems"] { systems = place.oneOrMore.compactMap { $0.choice(OSFamily.self) } }
         if let place = keys["programs"] { programs = place.oneOrMore.compactMap(Self.alternatives) }
     }
 

@@ -1,12 +1,12 @@
 /// Turns the steps of a playbook document into values.
 final class PlaybookStepReader {
     private let uploads: PlaybookUploadReader
-    private let includes: IncludeResolver
+    private let includes: PlaybookIncludeResolver
     /// The playbooks whose steps were included. Those steps need their inputs and functions.
     private(set) var includedPlaybooks: [Playbook] = []
 
     /// - Parameter inputs: what the playbook declares.
-    init(inputs: [PlaybookInput], includes: IncludeResolver) {
+    init(inputs: [PlaybookInput], includes: PlaybookIncludeResolver) {
         self.includes = includes
         uploads = PlaybookUploadReader(variables: PlaybookEnvironment.names + inputs.map(\.name))
     }
@@ -16,7 +16,7 @@ final class PlaybookStepReader {
         guard let items = place.items(of: "steps") else { return nil }
         guard !items.isEmpty else { return place.complain("has no step") }
         return items.flatMap { item -> [(step: PlaybookStep, name: LocatedYAML)] in
-            guard let keys = item.mapping(keys: PlaybookSection.step.keys) else { return [] }
+            guard let keys = item.mapping(keys: PlaybookYAMLSection.step.keys) else { return [] }
             if keys.has("include") { return includedSteps(keys) ?? [] }
             return step(keys).map { [$0] } ?? []
         }
@@ -27,7 +27,7 @@ final class PlaybookStepReader {
         guard let items = place.items(of: "checks") else { return nil }
         guard !items.isEmpty else { return place.complain("has no check") }
         return items.compactMap { item in
-            guard let keys = item.mapping(keys: PlaybookSection.preflight.keys) else { return nil }
+            guard let keys = item.mapping(keys: PlaybookYAMLSection.preflight.keys) else { return nil }
             return keys.required("run") == nil ? nil : step(keys)?.step
         }
     }
@@ -38,7 +38,8 @@ final class PlaybookStepReader {
         }
         guard let place = keys["include"], let content = includes.content(place) else { return nil }
         guard case .playbook(let other) = content, other.needed == nil, other.nodes == nil,
-            other.requires == PlaybookRequirements(), other.stages.allSatisfy({ $0 == PlaybookStage(steps: $0.steps) })
+            other.requires == PlaybookRequirements(),
+            other.stages.allSatisfy({ $0 == PlaybookStepsForRoles(steps: $0.steps) })
         else {
             return place.complain(
                 "only a file with `steps`, `inputs` and functions can be included among steps",
@@ -84,10 +85,10 @@ final class PlaybookStepReader {
     func script(_ place: LocatedYAML) -> String? {
         guard let text = place.text() else { return nil }
         guard !text.allSatisfy(\.isWhitespace) else { return place.complain("the script is empty") }
-        guard text.utf8.count <= PlaybookScript.longestText else {
+        guard text.utf8.count <= RemoteScriptRenderer.longestText else {
             let bytes = text.utf8.count
             return place.complain(
-                "the script has \(bytes) bytes, more than \(PlaybookScript.longestText)",
+                "the script has \(bytes) bytes, more than \(RemoteScriptRenderer.longestText)",
                 fix: "put the bulk in a file on the node"
             )
         }

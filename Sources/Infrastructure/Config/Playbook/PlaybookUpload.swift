@@ -1,9 +1,9 @@
 /// A file, or a folder of files, that a step puts on the node.
 package struct PlaybookUpload: Codable, Hashable, Sendable {
     /// The file on this machine; a path that does not begin with `/` is seen from the playbook's folder.
-    package var file: PlaybookText
+    package var file: PlaybookPathTemplate
     /// The absolute path on the node.
-    package var target: PlaybookText
+    package var target: PlaybookPathTemplate
     /// What the file's SHA-256 digest has to be, in lower-case hexadecimal digits; nil for whatever it is.
     package var sha256: String?
     /// The permission bits.
@@ -13,7 +13,12 @@ package struct PlaybookUpload: Codable, Hashable, Sendable {
 
     package static let defaultMode: UInt32 = 0o644
 
-    package init(file: PlaybookText, target: PlaybookText, sha256: String? = nil, mode: UInt32 = defaultMode) {
+    package init(
+        file: PlaybookPathTemplate,
+        target: PlaybookPathTemplate,
+        sha256: String? = nil,
+        mode: UInt32 = defaultMode
+    ) {
         self.file = file
         self.target = target
         self.sha256 = sha256
@@ -22,7 +27,7 @@ package struct PlaybookUpload: Codable, Hashable, Sendable {
 }
 
 /// Text with variables in it, written `${NAME}`. It names files and never reaches a shell.
-package struct PlaybookText: Codable, Hashable, Sendable, ExpressibleByStringLiteral {
+package struct PlaybookPathTemplate: Codable, Hashable, Sendable, ExpressibleByStringLiteral {
     package var text: String
 
     package init(_ text: String) { self.text = text }

@@ -12,7 +12,7 @@ struct PlaybookUploadReader {
     }
 
     private func upload(_ place: LocatedYAML) -> PlaybookUpload? {
-        guard let keys = place.mapping(keys: PlaybookSection.upload.keys) else { return nil }
+        guard let keys = place.mapping(keys: PlaybookYAMLSection.upload.keys) else { return nil }
         let isFolder = keys.has("folder")
         for key in ["file", "sha256"] where isFolder {
             keys[key]?.complain("`\(key)` does not go with `folder`", fix: "take one of them out")
@@ -29,20 +29,20 @@ struct PlaybookUploadReader {
         return file == nil || target == nil ? nil : upload
     }
 
-    private func path(_ place: LocatedYAML, _ what: String) -> PlaybookText? {
+    private func path(_ place: LocatedYAML, _ what: String) -> PlaybookPathTemplate? {
         guard let line = place.line(what) else { return nil }
-        let text = PlaybookText(line)
+        let text = PlaybookPathTemplate(line)
         guard let names = text.names else {
             return place.complain("`${` begins no variable", fix: "write it as `${NAME}`")
         }
         for name in names where !variables.contains(name) {
-            let nearest = Suggestion.nearest(to: name, in: variables).map { "did you mean `${\($0)}`?" }
+            let nearest = SpellingSuggestion.nearest(to: name, in: variables).map { "did you mean `${\($0)}`?" }
             place.complain("there is no variable `\(name)`", fix: nearest ?? "declare it under `inputs`")
         }
         return text
     }
 
-    private func absolutePath(_ place: LocatedYAML, isFolder: Bool) -> PlaybookText? {
+    private func absolutePath(_ place: LocatedYAML, isFolder: Bool) -> PlaybookPathTemplate? {
         guard let text = path(place, "the path on the node") else { return nil }
         guard text.text.hasPrefix("/") || text.text.hasPrefix("${") else {
             return place.complain("`\(text.text)` is no absolute path", fix: "begin it with `/`")

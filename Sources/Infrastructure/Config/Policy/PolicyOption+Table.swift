@@ -10,7 +10,7 @@ extension PolicyOption {
         PolicyOption(
             "perZone",
             \.perZone,
-            OptionType.nodeLimit.optional(),
+            PolicyValueParser.nodeLimit.optional(),
             only: (.withZones, unless: nil),
             Flag(
                 "per-zone",
@@ -137,7 +137,7 @@ extension PolicyOption {
                     + "with --pace eager only."
             )
         ),
-        PolicyOption("podsAtOnce", \.podsAtOnce, OptionType.count.optional(orNone: true)),
+        PolicyOption("podsAtOnce", \.podsAtOnce, PolicyValueParser.count.optional(orNone: true)),
         PolicyOption(
             "onWindowClose",
             \.onWindowClose,

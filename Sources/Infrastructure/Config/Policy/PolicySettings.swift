@@ -3,7 +3,7 @@ package import ClusterModel
 /// What the planner keeps to.
 package struct PolicySettings: Hashable, Sendable {
     /// What a workload without a budget is held to.
-    package enum DefaultBudget: Hashable, Sendable, CustomStringConvertible {
+    package enum DefaultDisruptionBudget: Hashable, Sendable, CustomStringConvertible {
         /// Nothing: all of its pods may be down at once.
         case none
         /// As by a budget with this `maxUnavailable`.
@@ -40,7 +40,7 @@ package struct PolicySettings: Hashable, Sendable {
     }
 
     /// What a drain does with the pods of Jobs.
-    package enum Jobs: Hashable, Sendable {
+    package enum JobHandling: Hashable, Sendable {
         case evict
         case wait(upTo: Duration)
         /// They are never evicted.
@@ -85,9 +85,9 @@ package struct PolicySettings: Hashable, Sendable {
     package var perZone: CountOrPercent?
     package var pools: [Pool] = []
     package var oneZoneAtATime = false
-    package var defaultBudget = DefaultBudget.maxUnavailable(.count(1))
+    package var defaultBudget = DefaultDisruptionBudget.maxUnavailable(.count(1))
     package var canary: Canary?
-    package var jobs = Jobs.evict
+    package var jobs = JobHandling.evict
     /// Nodes that are left alone.
     package var skip: [String] = []
     /// Nodes still to come are marked so that the scheduler prefers others.
@@ -103,7 +103,7 @@ package struct PolicySettings: Hashable, Sendable {
     package var maxFailures = 1
     package var onFailure = OnFailure.hold
     package var onDrift = OnDrift.replan
-    package var pace = Pace.eager
+    package var pace = NextWaveStartMode.eager
     /// How many more nodes may be drained while as many as may be out are serviced; nil for none.
     package var drainAhead: CountOrPercent?
     /// How many pods may be on their way out at once, over all nodes; nil sets no limit.
@@ -111,7 +111,7 @@ package struct PolicySettings: Hashable, Sendable {
     package var onWindowClose = OnWindowClose.finish
 
     /// When nodes of waves to come start.
-    package enum Pace: String, CaseIterable, Hashable, Sendable {
+    package enum NextWaveStartMode: String, CaseIterable, Hashable, Sendable {
         /// Once the wave before is done.
         case wave
         /// As soon as their own proof holds beside those that are out.

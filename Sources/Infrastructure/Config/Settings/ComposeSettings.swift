@@ -9,7 +9,7 @@ package struct ComposeSettings: Hashable, Sendable {
 }
 
 /// How a load balancer is told that a host leaves and comes back: three lines of shell, which get the host's name as `$HOST`.
-package struct BalancerSettings: Hashable, Sendable {
+package struct LoadBalancerSettings: Hashable, Sendable {
     /// The machines on which they run, all of them; none for this machine.
     package var via: [String]
     /// Sends the host nobody new.

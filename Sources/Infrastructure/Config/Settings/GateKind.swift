@@ -45,7 +45,9 @@ extension GateSettingsReader {
             )
         }
         for (key, owners) in owners.sorted(by: { $0.key < $1.key }) where !owners.contains(kind) {
-            if let extra = keys[key] { return extra.complain("belongs to \(Suggestion.list(owners, last: "or"))") }
+            if let extra = keys[key] {
+                return extra.complain("belongs to \(SpellingSuggestion.list(owners, last: "or"))")
+            }
         }
         switch kind {
         case "http": return url(value).map { .http($0) }

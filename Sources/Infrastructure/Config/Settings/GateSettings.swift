@@ -1,7 +1,7 @@
 /// Something that must be well before a campaign goes on.
 package struct GateSettings: Hashable, Sendable {
     /// Where it stands.
-    package enum Place: String, CaseIterable, Hashable, Sendable {
+    package enum GatePhase: String, CaseIterable, Hashable, Sendable {
         /// Before the first wave.
         case campaign
         /// Before each wave.
@@ -19,7 +19,7 @@ package struct GateSettings: Hashable, Sendable {
     package static let ownNode = "$NODE"
 
     package var name: String
-    package var places: Set<Place>
+    package var places: Set<GatePhase>
     package var kind: Kind
     /// The node from which it is looked, over SSH; nil for this machine.
     package var via: String?
@@ -30,7 +30,7 @@ package struct GateSettings: Hashable, Sendable {
 
     package init(
         name: String,
-        places: Set<Place> = [.waves],
+        places: Set<GatePhase> = [.waves],
         kind: Kind,
         via: String? = nil,
         timeout: Duration = .seconds(300),

@@ -7,7 +7,7 @@ enum GateSettingsReader {
             return nil
         }
         var gate = GateSettings(name: name, kind: kind)
-        if let places = keys["at"]?.choices(of: "places", GateSettings.Place.self) { gate.places = Set(places) }
+        if let places = keys["at"]?.choices(of: "places", GateSettings.GatePhase.self) { gate.places = Set(places) }
         let timeout = keys["timeout"].map { $0.duration() } ?? gate.timeout
         let stable = keys["stable"].map { $0.duration() } ?? gate.stable
         guard let timeout, let stable else { return nil }

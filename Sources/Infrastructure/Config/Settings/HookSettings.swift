@@ -1,6 +1,6 @@
 /// Tells others what a run does.
 package struct HookSettings: Hashable, Sendable {
-    package enum Moment: String, CaseIterable, Hashable, Sendable {
+    package enum Trigger: String, CaseIterable, Hashable, Sendable {
         case started, waveStarted, waveFinished, nodeStarted, nodeFinished, nodeFailed, halted, aborted, finished
         /// `evenkeel maintain` cannot do a node, or cannot go on, without a person.
         case blocked
@@ -17,7 +17,7 @@ package struct HookSettings: Hashable, Sendable {
         case command(String)
     }
 
-    package var moments: Set<Moment>
+    package var moments: Set<Trigger>
     package var target: Target
     /// The JSON in the receiver's own shape; nil for ours.
     package var body: HookTemplate?
@@ -26,7 +26,7 @@ package struct HookSettings: Hashable, Sendable {
     package var retries: Int
 
     package init(
-        moments: Set<Moment>,
+        moments: Set<Trigger>,
         target: Target,
         body: HookTemplate? = nil,
         timeout: Duration = .seconds(10),

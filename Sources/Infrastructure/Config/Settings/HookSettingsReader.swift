@@ -2,7 +2,7 @@
 enum HookSettingsReader {
     static func hook(_ place: LocatedYAML) -> HookSettings? {
         guard let keys = place.mapping(keys: SettingsSection.hook.keys) else { return nil }
-        let moments = keys.required("on")?.choices(of: "moments", HookSettings.Moment.self)
+        let moments = keys.required("on")?.choices(of: "moments", HookSettings.Trigger.self)
         let webhook = keys["webhook"].flatMap(GateSettingsReader.url).map { HookSettings.Target.webhook($0) }
         let command = keys["command"]?.text().map { HookSettings.Target.command($0) }
         guard let moments, let target = webhook ?? command, webhook == nil || command == nil else {
@@ -48,7 +48,9 @@ enum HookSettingsReader {
             if ["true", "false"].contains(text) { return .boolean(text == "true") }
         }
         for part in HookTemplate.parts(of: text) where part.isPlace && !HookTemplate.places.contains(part.text) {
-            let nearest = Suggestion.nearest(to: part.text, in: HookTemplate.places).map { "did you mean `{{\($0)}}`?" }
+            let nearest = SpellingSuggestion.nearest(to: part.text, in: HookTemplate.places).map {
+                "did you mean `{{\($0)}}`?"
+            }
             let fix = nearest ?? "known here: \(HookTemplate.places.joined(separator: ", "))"
             return place.complain("a message has no `\(part.text)`", fix: fix)
         }

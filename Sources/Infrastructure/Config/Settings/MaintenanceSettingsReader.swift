@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Turns the entries of `maintenance` into values.
 enum MaintenanceSettingsReader {
-    static func all(_ place: LocatedYAML) -> [MaintenanceSettings] {
+    static func all(_ place: LocatedYAML) -> [ScheduledMaintenanceSettings] {
         var names: Set<String> = []
         return (place.items(of: "entries with `playbook`") ?? []).compactMap { place in
             guard let entry = entry(place) else { return nil }
@@ -19,13 +19,13 @@ enum MaintenanceSettingsReader {
         }
     }
 
-    private static func entry(_ place: LocatedYAML) -> MaintenanceSettings? {
+    private static func entry(_ place: LocatedYAML) -> ScheduledMaintenanceSettings? {
         guard let keys = place.mapping(keys: SettingsSection.maintenance.keys),
             let playbook = keys.required("playbook")?.filePath()
         else { return nil }
         let file = playbook.split(separator: "/").last.map(String.init) ?? playbook
         let usual = String(file.prefix { $0 != "." })
-        var entry = MaintenanceSettings(name: keys["name"]?.line("a name") ?? usual, playbook: playbook)
+        var entry = ScheduledMaintenanceSettings(name: keys["name"]?.line("a name") ?? usual, playbook: playbook)
         for input in keys["inputs"]?.mapping(of: "the playbook's inputs")?.entries ?? [] {
             entry.inputs[input.name] = input.value.line("a value")
         }
@@ -33,7 +33,9 @@ enum MaintenanceSettingsReader {
         entry.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.written }
         entry.windows = keys["windows"]?.items(of: "windows")?.compactMap { $0.window() } ?? []
         entry.maxOut = keys["maxOut"].flatMap { $0.countOrPercent(zeroMeans: "no node could ever leave service") }
-        if let choice = keys["onObstacle"]?.choice(MaintenanceSettings.OnObstacle.self) { entry.onObstacle = choice }
+        if let choice = keys["onObstacle"]?.choice(ScheduledMaintenanceSettings.OnBlockedNode.self) {
+            entry.onObstacle = choice
+        }
         if let isPaused = keys["paused"]?.boolean() { entry.isPaused = isPaused }
         entry.skippedDays = Set(keys["skip"]?.items(of: "days")?.compactMap(day) ?? [])
         return entry

@@ -15,16 +15,16 @@ package struct NodeSettings: Hashable, Sendable {
     }
 
     package var match: Match
-    package var way: NodeWay
+    package var way: NodeSSHSettings
 
-    package init(match: Match, way: NodeWay) {
+    package init(match: Match, way: NodeSSHSettings) {
         self.match = match
         self.way = way
     }
 }
 
 /// Where a node answers, and who asks.
-package struct NodeSSH: Hashable, Sendable {
+package struct NodeSSHAddress: Hashable, Sendable {
     package var host: String
     package var port: Int
     package var user: String
@@ -37,7 +37,7 @@ package struct NodeSSH: Hashable, Sendable {
 }
 
 /// What a site's settings say of the way to a node.
-package struct NodeWay: Hashable, Sendable {
+package struct NodeSSHSettings: Hashable, Sendable {
     package var host: String?
     package var port: Int?
     package var user: String?
@@ -61,13 +61,13 @@ package struct NodeWay: Hashable, Sendable {
     }
 }
 
-extension SiteSettings {
+extension Settings {
     /// What this file says of the way to a node: each value from the first matching entry of `nodes` that has it, else
     /// from `ssh`; nil where neither gives it, whatever the default is.
-    package func way(to nodeName: String, labels: Labels) -> NodeWay {
+    package func way(to nodeName: String, labels: Labels) -> NodeSSHSettings {
         let matching = nodes.filter { $0.match.holds(name: nodeName, labels: labels) }.map(\.way)
         func given<Value>(_ key: String, _ value: Value) -> Value? { ssh.written.contains(key) ? value : nil }
-        return NodeWay(
+        return NodeSSHSettings(
             host: matching.lazy.compactMap(\.host).first,
             port: matching.lazy.compactMap(\.port).first ?? given("port", ssh.port),
             user: matching.lazy.compactMap(\.user).first ?? ssh.user,

@@ -15,7 +15,7 @@ enum NodeSettingsReader {
         if case .name(let pattern) = match, pattern.hasWildcard {
             ssh["host"]?.complain("one host for every node that matches `\(pattern)`", fix: "match one name")
         }
-        let way = NodeWay(host: host, port: port, user: user, identity: identity, jump: jump)
+        let way = NodeSSHSettings(host: host, port: port, user: user, identity: identity, jump: jump)
         return NodeSettings(match: match, way: way)
     }
 

@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// A promise of availability, as a site writes it.
 package struct ObjectiveSettings: Hashable, Sendable {
-    package enum Maintenance: String, CaseIterable, Hashable, Sendable {
+    package enum PlannedDowntime: String, CaseIterable, Hashable, Sendable {
         /// Downtime in maintenance spends the error budget.
         case counted
         /// It does not, and its time is not counted at all.
@@ -18,7 +18,7 @@ package struct ObjectiveSettings: Hashable, Sendable {
     /// The part of the time, above 0 and below 1.
     package var availability: Double
     package var window: Duration
-    package var maintenance: Maintenance
+    package var maintenance: PlannedDowntime
 
     package init(
         workload: GlobPattern,
@@ -26,7 +26,7 @@ package struct ObjectiveSettings: Hashable, Sendable {
         selectorText: String? = nil,
         availability: Double,
         window: Duration = .seconds(30 * 86_400),
-        maintenance: Maintenance = .counted
+        maintenance: PlannedDowntime = .counted
     ) {
         self.workload = workload
         self.selector = selector

@@ -9,7 +9,7 @@ enum ObjectiveSettingsReader {
         let workload = isBySelector ? GlobPattern("*/*") : keys.required("workload").flatMap(workload)
         let availability = keys.required("availability").flatMap(availability)
         let window = keys["window"].map { $0.days() }
-        let maintenance = keys["maintenance"]?.choice(ObjectiveSettings.Maintenance.self)
+        let maintenance = keys["maintenance"]?.choice(ObjectiveSettings.PlannedDowntime.self)
         guard let workload, let availability else { return nil }
         var objective = ObjectiveSettings(workload: workload, availability: availability)
         if let selector {

@@ -82,7 +82,7 @@ enum ProbeSettingsReader {
 extension LocatedYAML {
     /// A duration that may be less than a second: `500ms`, `2s`.
     fileprivate func interval(in milliseconds: ClosedRange<Int64>) -> Duration? {
-        guard let text = written, let value = ShortDuration.parse(text) else {
+        guard let text = written, let value = MillisecondDurationParser.parse(text) else {
             return complain("expected a duration, found \(kind)", fix: "write it as `500ms` or `2s`")
         }
         guard milliseconds.contains(value.milliseconds) else {
@@ -96,7 +96,7 @@ extension LocatedYAML {
 }
 
 /// Durations down to the millisecond: `500ms`, else as ``DurationText`` has them.
-enum ShortDuration {
+enum MillisecondDurationParser {
     static func parse(_ text: String) -> Duration? {
         guard text.hasSuffix("ms") else { return DurationText.parse(text) }
         return Int(text.dropLast(2)).flatMap { (0...Int(Int32.max)).contains($0) ? .milliseconds($0) : nil }

@@ -76,9 +76,9 @@ extension LocatedYAML {
     where Choice.RawValue == String {
         let words = type.allCases.map(\.rawValue)
         guard let written, let value = type.init(rawValue: written) else {
-            let nearest = written.flatMap { Suggestion.nearest(to: $0, in: words) }
+            let nearest = written.flatMap { SpellingSuggestion.nearest(to: $0, in: words) }
             let fix = nearest.map { "did you mean `\($0)`?" }
-            return complain("expected \(Suggestion.list(words, last: "or")), found \(kind)", fix: fix)
+            return complain("expected \(SpellingSuggestion.list(words, last: "or")), found \(kind)", fix: fix)
         }
         return value
     }
@@ -88,7 +88,7 @@ extension LocatedYAML {
     where Choice.RawValue == String {
         guard let items = items(of: what) else { return nil }
         guard !items.isEmpty else {
-            let words = Suggestion.list(type.allCases.map(\.rawValue), last: "or")
+            let words = SpellingSuggestion.list(type.allCases.map(\.rawValue), last: "or")
             return complain("the list of \(what) is empty", fix: "name at least one: \(words)")
         }
         return items.compactMap { $0.choice(type) }

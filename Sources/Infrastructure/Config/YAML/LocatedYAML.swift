@@ -6,9 +6,9 @@ struct LocatedYAML {
     let path: String
     let line: Int
     let column: Int
-    let report: YAMLReport
+    let report: YAMLDiagnosticCollector
 
-    init(node: Yams.Node, path: String, report: YAMLReport) {
+    init(node: Yams.Node, path: String, report: YAMLDiagnosticCollector) {
         self.node = node
         self.path = path
         line = node.mark?.line ?? 1
@@ -17,7 +17,7 @@ struct LocatedYAML {
     }
 
     /// The document's root; nil for a document without content, and for one that is not YAML, which is reported.
-    static func root(of text: String, report: YAMLReport) -> LocatedYAML? {
+    static func root(of text: String, report: YAMLDiagnosticCollector) -> LocatedYAML? {
         do {
             guard let node = try Yams.compose(yaml: text) else { return nil }
             let root = LocatedYAML(node: node, path: "", report: report)

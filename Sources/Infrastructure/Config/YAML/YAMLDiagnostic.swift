@@ -28,7 +28,7 @@ package struct YAMLDiagnostic: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// Everything that is wrong with a file, in the order of its lines.
-package struct YAMLProblems: Error, Hashable, Sendable, CustomStringConvertible {
+package struct YAMLValidationError: Error, Hashable, Sendable, CustomStringConvertible {
     package let diagnostics: [YAMLDiagnostic]
 
     package init(_ diagnostics: [YAMLDiagnostic]) {

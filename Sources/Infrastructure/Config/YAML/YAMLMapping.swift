@@ -37,8 +37,8 @@ extension LocatedYAML {
 
     /// A mapping that may hold only these keys; others are reported and left out.
     func mapping(keys known: [String]) -> YAMLMapping? {
-        guard let mapping = mapping(of: Suggestion.list(known, last: "and")) else { return nil }
-        func nearest(_ entry: YAMLMapping.Entry) -> String? { Suggestion.nearest(to: entry.name, in: known) }
+        guard let mapping = mapping(of: SpellingSuggestion.list(known, last: "and")) else { return nil }
+        func nearest(_ entry: YAMLMapping.Entry) -> String? { SpellingSuggestion.nearest(to: entry.name, in: known) }
         let strangers = mapping.entries.filter { !known.contains($0.name) && nearest($0) == nil }
         if let first = strangers.first, strangers.count > Self.mostStrangers {
             return first.key.complain(

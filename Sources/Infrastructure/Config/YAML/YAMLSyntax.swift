@@ -1,6 +1,6 @@
 import Yams
 
-extension YAMLReport {
+extension YAMLDiagnosticCollector {
     /// Turns what the YAML parser says into one line.
     func addSyntaxError(_ error: any Error, in text: String) {
         switch error as? YamlError {

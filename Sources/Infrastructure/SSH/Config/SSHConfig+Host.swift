@@ -1,7 +1,7 @@
 // A configuration's answer for one server.
 
 /// How the configuration reaches a server.
-package struct SSHConfigHost: Sendable {
+package struct ResolvedSSHHost: Sendable {
     /// By what the connection comes to the server.
     package enum Proxy: Sendable, Hashable {
         case straight
@@ -60,8 +60,8 @@ extension SSHConfig {
         _ settings: [SSHConfigSetting] = [],
         at host: String? = nil,
         address: String? = nil
-    ) throws(SSHConfigError) -> SSHConfigHost {
-        var lookup = SSHConfigLookup(name, settings, surroundings)
+    ) throws(SSHConfigError) -> ResolvedSSHHost {
+        var lookup = SSHConfigResolver(name, settings, surroundings)
         lookup.settled = host
         try lookup.read(sources)
         let known = host ?? (lookup.first(.hostName) == nil ? address : nil)
@@ -79,7 +79,7 @@ extension SSHConfig {
     }
 }
 
-extension SSHConfigHost.Proxy {
+extension ResolvedSSHHost.Proxy {
     /// The name of the server before the one asked for; empty for none.
     var lastJump: String {
         guard case .jumps(let list) = self else { return "" }
@@ -87,7 +87,7 @@ extension SSHConfigHost.Proxy {
     }
 }
 
-extension SSHConfigSurroundings {
+extension SSHConfigEnvironment {
     /// `ssh` has the jump host in `%C` since 9.6.
     var hashesJump: Bool {
         guard let version = version(), let start = version.firstRange(of: "OpenSSH_") else { return true }
@@ -96,15 +96,15 @@ extension SSHConfigSurroundings {
     }
 }
 
-extension SSHConfigLookup {
+extension SSHConfigResolver {
     /// In the order of OpenSSH.
     private static let usualIdentities = ["rsa", "ecdsa", "ecdsa_sk", "ed25519", "ed25519_sk", "xmss", "dsa"]
 
-    fileprivate func answer(host: String) throws(SSHConfigError) -> SSHConfigHost {
+    fileprivate func answer(host: String) throws(SSHConfigError) -> ResolvedSSHHost {
         let alias = first(.hostKeyAlias)?.lowercased()
         let user = try finalUser(host: host, keyAlias: alias ?? original)
         let tokens = tokens(host: host, keyAlias: alias ?? original, user: user)
-        var answer = SSHConfigHost(name: original, host: host, port: port, user: user, tokens: tokens)
+        var answer = ResolvedSSHHost(name: original, host: host, port: port, user: user, tokens: tokens)
         answer.proxy = proxy
         answer.hasUsualIdentities = identityFiles.isEmpty
         let usual = Self.usualIdentities.map { "\(surroundings.home)/.ssh/id_\($0)" }
@@ -117,10 +117,10 @@ extension SSHConfigLookup {
         let trusting = ["accept-new", "no", "off", "false"]
         answer.acceptsNewHostKeys = trusting.contains(first(.strictHostKeyChecking)?.lowercased() ?? "ask")
         answer.hostKeyAlias = alias
-        answer.connectTimeout = first(.connectTimeout).flatMap(SSHConfigValue.seconds).map { .seconds($0) }
+        answer.connectTimeout = first(.connectTimeout).flatMap(SSHConfigValueType.seconds).map { .seconds($0) }
         answer.bindAddress = first(.bindAddress)
         answer.unsupported = unsupported.filter {
-            !SSHConfigValue.askingNothing.contains($0.values.first?.lowercased() ?? "none")
+            !SSHConfigValueType.askingNothing.contains($0.values.first?.lowercased() ?? "none")
         }.map { setting in
             (setting.place.map { "\($0): " } ?? "") + "\(setting.keyword) is not supported and has no effect here"
         }
@@ -133,7 +133,7 @@ extension SSHConfigLookup {
         return try paths(users, tokens) + machines.filter { $0.lowercased() != "none" }
     }
 
-    private func agent(_ tokens: SSHConfigTokens) throws(SSHConfigError) -> SSHConfigHost.Agent {
+    private func agent(_ tokens: SSHConfigTokens) throws(SSHConfigError) -> ResolvedSSHHost.Agent {
         guard let text = first(.identityAgent), text != "SSH_AUTH_SOCK" else { return .environment }
         if text.lowercased() == "none" { return .none }
         if text.hasPrefix("$"), !text.hasPrefix("${") {

@@ -3,14 +3,14 @@
 /// A parsed configuration: the user's file and then that of the machine, or one file in place of both.
 package struct SSHConfig: Sendable {
     /// One file with all that it includes.
-    struct Source: Sendable {
+    struct RootFile: Sendable {
         let statements: [SSHConfigStatement]
         /// Not the machine's.
         let isUsers: Bool
     }
 
-    let sources: [Source]
-    let surroundings: SSHConfigSurroundings
+    let sources: [RootFile]
+    let surroundings: SSHConfigEnvironment
     /// The file that stands in place of the usual ones.
     let file: String?
 
@@ -18,19 +18,19 @@ package struct SSHConfig: Sendable {
 
     /// - Parameter file: read in place of the usual files, as with `ssh -F`; `none` for no file at all.
     /// - Throws: ``SSHConfigError`` for a line that `ssh` refuses, too.
-    package init(file: String? = nil, _ surroundings: SSHConfigSurroundings) throws(SSHConfigError) {
+    package init(file: String? = nil, _ surroundings: SSHConfigEnvironment) throws(SSHConfigError) {
         self.file = file
         self.surroundings = surroundings
         let files =
             file.map { $0.lowercased() == "none" ? [] : [$0] } ?? [
                 "\(surroundings.home)/.ssh/config", Self.machinesFile,
             ]
-        var sources: [Source] = []
+        var sources: [RootFile] = []
         for path in files {
             let isUsers = path != Self.machinesFile
             var reader = SSHConfigReader(surroundings, isUsers: isUsers)
             let statements = try reader.read(path, isNamed: file != nil)
-            sources.append(Source(statements: statements, isUsers: isUsers))
+            sources.append(RootFile(statements: statements, isUsers: isUsers))
         }
         self.sources = sources
     }
@@ -39,14 +39,14 @@ package struct SSHConfig: Sendable {
 /// A line that is wrong, or that cannot be followed for a server.
 package struct SSHConfigError: Error, Hashable, Sendable, CustomStringConvertible {
     /// File and line, where it is about one.
-    package let place: SSHConfigPlace?
+    package let place: SSHConfigLocation?
     package let text: String
 
     package var description: String { place.map { "\($0): \(text)" } ?? text }
 }
 
 /// Where something stands.
-package struct SSHConfigPlace: Hashable, Sendable, CustomStringConvertible {
+package struct SSHConfigLocation: Hashable, Sendable, CustomStringConvertible {
     package let file: String
     package let line: Int
 
@@ -56,27 +56,27 @@ package struct SSHConfigPlace: Hashable, Sendable, CustomStringConvertible {
 /// A line of a configuration, ready to be followed for any server.
 enum SSHConfigStatement: Sendable {
     case host(SSHConfigPatterns)
-    case match([SSHConfigCriterion], SSHConfigPlace)
+    case match([SSHMatchCriterion], SSHConfigLocation)
     case set(SSHConfigSetting)
     /// An option that nobody knows, which `IgnoreUnknown` may allow.
-    case unknown(String, SSHConfigPlace)
+    case unknown(String, SSHConfigLocation)
     /// The statements of each file.
     case include([[SSHConfigStatement]])
     /// Files whose names depend on the server.
-    case includeByName([String], SSHConfigReader.Later)
+    case includeByName([String], SSHConfigReader.DeferredInclude)
 }
 
 /// An option with its values.
 package struct SSHConfigSetting: Sendable {
     let keyword: String
     let values: [String]
-    let place: SSHConfigPlace?
+    let place: SSHConfigLocation?
 
     init(_ option: SSHConfigOption, _ value: String) {
         self.init(keyword: option.rawValue, values: [value], place: nil)
     }
 
-    init(keyword: String, values: [String], place: SSHConfigPlace?) {
+    init(keyword: String, values: [String], place: SSHConfigLocation?) {
         self.keyword = keyword
         self.values = values
         self.place = place

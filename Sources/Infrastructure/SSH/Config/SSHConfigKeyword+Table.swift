@@ -1,9 +1,9 @@
-extension SSHConfigValue {
-    private static let flag = SSHConfigValue.choice(["yes", "no", "true", "false"])
+extension SSHConfigValueType {
+    private static let flag = SSHConfigValueType.choice(["yes", "no", "true", "false"])
 
     /// Every option of OpenSSH up to 10, and those of Debian's, Red Hat's and Apple's builds.
-    static let table: [String: SSHConfigValue] = {
-        var table: [String: SSHConfigValue] = [
+    static let table: [String: SSHConfigValueType] = {
+        var table: [String: SSHConfigValueType] = [
             "port": .port, "proxycommand": .line, "knownhostscommand": .line, "localcommand": .line,
             "remotecommand": .line, "proxyjump": .servers, "userknownhostsfile": .names,
             "globalknownhostsfile": .names, "canonicaldomains": .names, "canonicalizepermittedcnames": .names,

@@ -29,7 +29,7 @@ enum SSHConfigOption: String, Sendable {
 
 /// What an option takes. OpenSSH refuses a whole file for one wrong value, so all options are known, not only those that
 /// count here.
-enum SSHConfigValue: Sendable {
+enum SSHConfigValueType: Sendable {
     case word
     case words
     /// A list that `none` must be alone in.

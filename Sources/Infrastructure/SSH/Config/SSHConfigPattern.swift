@@ -2,14 +2,14 @@
 
 /// Patterns of which one has to match, and no negated one may.
 struct SSHConfigPatterns: Sendable {
-    private let patterns: [(wildcard: Wildcard, isNegated: Bool)]
+    private let patterns: [(wildcard: WildcardPattern, isNegated: Bool)]
 
     /// - Parameter ignoresCase: the text is then expected in lower case.
     init(_ texts: [some StringProtocol], ignoresCase: Bool = false) {
         patterns = texts.map { text in
             let isNegated = text.hasPrefix("!")
             let pattern = String(isNegated ? text.dropFirst() : text[...])
-            return (Wildcard(ignoresCase ? pattern.lowercased() : pattern), isNegated)
+            return (WildcardPattern(ignoresCase ? pattern.lowercased() : pattern), isNegated)
         }
     }
 
@@ -26,7 +26,7 @@ struct SSHConfigPatterns: Sendable {
 }
 
 /// `*` stands for any bytes, `?` for one.
-struct Wildcard: Sendable {
+struct WildcardPattern: Sendable {
     private let pattern: [UInt8]
 
     init(_ text: String) { pattern = Array(text.utf8) }

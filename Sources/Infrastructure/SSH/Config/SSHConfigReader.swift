@@ -1,7 +1,7 @@
 // Turns the lines of configuration files into statements.
 
 struct SSHConfigReader {
-    private let surroundings: SSHConfigSurroundings
+    private let surroundings: SSHConfigEnvironment
     private let isUsers: Bool
     private var included = 0
 
@@ -10,7 +10,7 @@ struct SSHConfigReader {
     /// Files that include each other many times over would never end otherwise.
     private static let mostFiles = 4_096
 
-    init(_ surroundings: SSHConfigSurroundings, isUsers: Bool) {
+    init(_ surroundings: SSHConfigEnvironment, isUsers: Bool) {
         self.surroundings = surroundings
         self.isUsers = isUsers
     }
@@ -27,16 +27,16 @@ struct SSHConfigReader {
         var statements: [SSHConfigStatement] = []
         let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for (offset, line) in lines.enumerated() {
-            let place = SSHConfigPlace(file: path, line: offset + 1)
-            if let statement = try statement(SSHConfigLine(line), place, depth) { statements.append(statement) }
+            let place = SSHConfigLocation(file: path, line: offset + 1)
+            if let statement = try statement(SSHConfigLineScanner(line), place, depth) { statements.append(statement) }
         }
         return statements
     }
 
     /// - Returns: nil for a line that says nothing.
     private mutating func statement(
-        _ line: SSHConfigLine,
-        _ place: SSHConfigPlace,
+        _ line: SSHConfigLineScanner,
+        _ place: SSHConfigLocation,
         _ depth: Int
     ) throws(SSHConfigError) -> SSHConfigStatement? {
         var line = line
@@ -52,7 +52,7 @@ struct SSHConfigReader {
             if words.contains("") { throw SSHConfigError(place: place, text: "Host has an empty pattern") }
             return .host(SSHConfigPatterns(words))
         case "match":
-            do { return .match(try SSHConfigCriterion.list(line), place) } catch {
+            do { return .match(try SSHMatchCriterion.list(line), place) } catch {
                 throw SSHConfigError(place: place, text: error.text)
             }
         case "include":
@@ -60,16 +60,16 @@ struct SSHConfigReader {
             guard words.contains(where: { $0.contains("%") || $0.contains("${") }) else {
                 return .include(try include(words, place, depth))
             }
-            return .includeByName(words, Later(reader: self, place: place, depth: depth))
+            return .includeByName(words, DeferredInclude(reader: self, place: place, depth: depth))
         case let keyword: return try Self.setting(keyword, words, line.text, place)
         }
     }
 
     /// An option as `ssh -o` takes it; nil for what is none.
     static func setting(_ text: String) -> SSHConfigSetting? {
-        var line = SSHConfigLine(text.utf8)
+        var line = SSHConfigLineScanner(text.utf8)
         guard let keyword = line.word()?.lowercased(), !line.isEmpty, let words = line.words() else { return nil }
-        let place = SSHConfigPlace(file: "-o", line: 1)
+        let place = SSHConfigLocation(file: "-o", line: 1)
         guard case .set(let setting) = tryOrLog({ try setting(keyword, words, line.text, place) }) else { return nil }
         return setting
     }
@@ -78,9 +78,9 @@ struct SSHConfigReader {
         _ keyword: String,
         _ words: [String],
         _ text: String,
-        _ place: SSHConfigPlace
+        _ place: SSHConfigLocation
     ) throws(SSHConfigError) -> SSHConfigStatement {
-        guard let value = SSHConfigValue(of: keyword) else { return .unknown(keyword, place) }
+        guard let value = SSHConfigValueType(of: keyword) else { return .unknown(keyword, place) }
         if let complaint = value.complaint(about: words) {
             throw SSHConfigError(place: place, text: "\(keyword) \(complaint)")
         }
@@ -100,9 +100,9 @@ struct SSHConfigReader {
     // MARK: Include
 
     /// Reads files once their names are known.
-    struct Later: Sendable {
+    struct DeferredInclude: Sendable {
         fileprivate let reader: SSHConfigReader
-        fileprivate let place: SSHConfigPlace
+        fileprivate let place: SSHConfigLocation
         fileprivate let depth: Int
 
         func files(matching patterns: [String]) throws(SSHConfigError) -> [[SSHConfigStatement]] {
@@ -113,7 +113,7 @@ struct SSHConfigReader {
 
     private mutating func include(
         _ patterns: [String],
-        _ place: SSHConfigPlace,
+        _ place: SSHConfigLocation,
         _ depth: Int
     ) throws(SSHConfigError) -> [[SSHConfigStatement]] {
         guard depth < Self.deepest else {

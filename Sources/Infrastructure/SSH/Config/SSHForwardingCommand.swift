@@ -15,7 +15,7 @@ struct SSHForwardingCommand {
         for end in ["2>/dev/null", "2> /dev/null"] where text.hasSuffix(end) { text = text.dropLast(end.count) }
         // A shell would do something with these.
         guard !text.contains(where: { "|&;<>()$`*?~\\\n".contains($0) }),
-            var words = SSHConfigLine(text.utf8).words()?[...]
+            var words = SSHConfigLineScanner(text.utf8).words()?[...]
         else { return nil }
         if words.first == "exec" { words.removeFirst() }
         guard let program = words.popFirst(), program == "ssh" || program.hasSuffix("/ssh") else { return nil }

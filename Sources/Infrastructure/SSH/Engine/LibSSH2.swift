@@ -12,14 +12,14 @@ enum LibSSH2 {
     static let signsRSAWithSHA2 = libssh2_version(0x010b00) != nil
 
     /// The algorithms to offer where the linked library has them, best first.
-    enum Offer {
+    enum OfferedAlgorithms {
         static let hostKeys = [
             "ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "ssh-rsa",
         ]
 
         /// - Parameter listedTypes: the types of the server's known keys. They come first, so that the server shows a key
         ///   that is known.
-        static func algorithms(_ kind: AlgorithmKind, listedTypes: [String]) -> [String] {
+        static func algorithms(_ kind: SSHAlgorithmKind, listedTypes: [String]) -> [String] {
             switch kind {
             case .keyExchange:
                 [
@@ -51,15 +51,15 @@ enum LibSSH2 {
 }
 
 /// What one step of an operation on a session led to.
-enum Step<Value> {
+enum NonBlockingResult<Value> {
     case done(Value)
     /// More bytes from the server are needed; call again then.
     case later
-    case failed(LibraryFailure)
+    case failed(LibSSH2Error)
 }
 
 /// An error that libssh2 returned.
-struct LibraryFailure: Error, Equatable {
+struct LibSSH2Error: Error, Equatable {
     let code: CInt
     let message: String
 

@@ -10,7 +10,7 @@ final class RemoteShell {
         let status: Int?
     }
 
-    let input: ShellInput
+    let input: RemoteShellInput
     private let output: AsyncThrowingStream<ByteBuffer, any Error>
     private var unread = ByteBuffer()
 
@@ -20,7 +20,7 @@ final class RemoteShell {
     init(on connection: SSHConnection, variables: [String: String], limit: Duration) async throws {
         let (output, arrivals) = AsyncThrowingStream<ByteBuffer, any Error>.makeStream()
         self.output = output
-        input = try await ShellInput(on: connection, arrivals)
+        input = try await RemoteShellInput(on: connection, arrivals)
         let values = variables.map { "\($0)='\($1.unicodeScalars.map { $0 == "'" ? #"'\''"# : "\($0)" }.joined())'" }
         // The first reply takes along what the user's start-up files have printed.
         await input.write("\(values.joined(separator: " ")); export LC_ALL=C; umask go-w; printf '\\0'\n")
@@ -60,15 +60,15 @@ final class RemoteShell {
 }
 
 /// The side of a shell that is written to, also while another task reads.
-struct ShellInput: Sendable {
+struct RemoteShellInput: Sendable {
     let connection: SSHConnection
     private let channel: NIOLoopBound<ShellChannel>
 
-    fileprivate init(on connection: SSHConnection, _ arrivals: ShellChannel.Arrivals) async throws {
+    fileprivate init(on connection: SSHConnection, _ arrivals: ShellChannel.OutputContinuation) async throws {
         self.connection = connection
         channel = try await connection.loop.submit {
             let (engine, channel) = (connection.engine.value, ShellChannel(connection.endpoint, arrivals))
-            let stream = ByteStream(id: connection.nextID(), to: .command("sh -s"), on: engine, consumer: channel)
+            let stream = SSHByteStream(id: connection.nextID(), to: .command("sh -s"), on: engine, consumer: channel)
             channel.stream = stream
             engine.start(stream)
             return NIOLoopBound(channel, eventLoop: connection.loop)
@@ -93,15 +93,17 @@ struct ShellInput: Sendable {
 }
 
 /// Lives on its connection's event loop.
-private final class ShellChannel: StreamConsumer {
-    typealias Arrivals = AsyncThrowingStream<ByteBuffer, any Error>.Continuation
+private final class ShellChannel: SSHStreamConsumer {
+    typealias OutputContinuation = AsyncThrowingStream<ByteBuffer, any Error>.Continuation
 
-    var stream: ByteStream?
+    var stream: SSHByteStream?
     private let endpoint: SSHEndpoint
-    private let arrivals: Arrivals
+    private let arrivals: OutputContinuation
     private var room: EventLoopPromise<Void>?
 
-    init(_ endpoint: SSHEndpoint, _ arrivals: Arrivals) { (self.endpoint, self.arrivals) = (endpoint, arrivals) }
+    init(_ endpoint: SSHEndpoint, _ arrivals: OutputContinuation) {
+        (self.endpoint, self.arrivals) = (endpoint, arrivals)
+    }
 
     func write(_ bytes: ByteBuffer, _ room: EventLoopPromise<Void>) {
         stream?.write(bytes)

@@ -16,7 +16,7 @@ extension SSHConnection {
         to target: String,
         permissions: UInt32 = 0o644,
         options: SSHTransferOptions = SSHTransferOptions()
-    ) async throws -> SSHUploadOutcome {
+    ) async throws -> SSHUploadResult {
         let path = target.hasPrefix("/") ? target : "./\(target)"
         let name = path.reversed().prefix { $0 != "/" }.reversed()
         let folder = String(path.dropLast(name.count))
@@ -26,16 +26,16 @@ extension SSHConnection {
         let shell = try await RemoteShell(on: self, variables: variables, limit: options.stallLimit)
         do {
             return try await log.measure("upload", ["sha256": file.sha256]) {
-                try await Upload(shell: shell, file: file, options: options).run()
+                try await FileUpload(shell: shell, file: file, options: options).run()
             }
-        } catch let problem as SSHTransferProblem {
+        } catch let problem as SSHTransferError {
             throw SSHError.transferFailed(endpoint, path: target, problem)
         }
     }
 }
 
 /// One upload under way.
-private struct Upload {
+private struct FileUpload {
     let shell: RemoteShell
     let file: SSHLocalFile
     let options: SSHTransferOptions
@@ -43,7 +43,7 @@ private struct Upload {
     /// For what goes through a whole file on the server's disk.
     private static let longLimit = Duration.seconds(3_600)
 
-    func run() async throws -> SSHUploadOutcome {
+    func run() async throws -> SSHUploadResult {
         if try await isThere() { return .alreadyThere }
         var resumed = try await start()
         var found = try await push(from: resumed)
@@ -54,7 +54,7 @@ private struct Upload {
         }
         guard found == file.sha256 else {
             try await run(#"rm -f "$partial""#)
-            throw SSHTransferProblem.digestMismatch(expected: file.sha256, found: found)
+            throw SSHTransferError.digestMismatch(expected: file.sha256, found: found)
         }
         // `sync` of older systems would write everything to the disk, not only this file.
         try await run(#"dd of="$partial" conv=notrunc,fsync"#, within: Self.longLimit)
@@ -70,7 +70,7 @@ private struct Upload {
             elif test -r "$target"; then wc -c <"$target"; fi
             """
         )
-        if present == ["other"] { throw SSHTransferProblem.notAFile }
+        if present == ["other"] { throw SSHTransferError.notAFile }
         guard present == ["\(file.size)"], try await digest(of: "$target") == file.sha256 else { return false }
         // Another user's file cannot be given even the permissions that it has.
         try await run(#"test "$(stat -L -c %a "$target")" = "$mode" || chmod "$mode" "$target""#)
@@ -91,7 +91,7 @@ private struct Upload {
         let needed = file.size - resumed
         guard let free, free < (needed + 1_023) / 1_024 else { return resumed }
         if resumed == 0 { try await run(#"rm -f "$partial""#) }
-        throw SSHTransferProblem.noSpace(needed: needed, free: free * 1_024)
+        throw SSHTransferError.noSpace(needed: needed, free: free * 1_024)
     }
 
     /// Sends the file from an offset on.
@@ -102,13 +102,13 @@ private struct Upload {
         // A shell reads ahead: no byte of the file may come before it has taken the whole script.
         _ = try await shell.reply(within: options.stallLimit)
         report(start)
-        let (file, input, pace) = (file, shell.input, TransferPace(options))
+        let (file, input, pace) = (file, shell.input, TransferRateLimiter(options))
         async let sending: Void = Self.send(file, from: start, to: input, pace)
         var (done, grown) = (start, NIODeadline.now())
         while true {
             let reply = try await shell.reply(within: options.stallLimit, of: grown)
             if reply.status == 0 { break }
-            if reply.status != nil { throw SSHTransferProblem(words: reply.text, needed: file.size - start) }
+            if reply.status != nil { throw SSHTransferError(words: reply.text, needed: file.size - start) }
             guard let size = UInt64(reply.text), size > done else { continue }
             (done, grown) = (size, .now())
             report(done)
@@ -142,11 +142,15 @@ private struct Upload {
             """#
     }
 
-    private static func send(_ file: SSHLocalFile, from start: UInt64, to input: ShellInput, _ pace: TransferPace) async
-    {
+    private static func send(
+        _ file: SSHLocalFile,
+        from start: UInt64,
+        to input: RemoteShellInput,
+        _ pace: TransferRateLimiter
+    ) async {
         var pace = pace
         do {
-            let reader = try await LocalReader.open(file.path)
+            let reader = try await LocalFileReader.open(file.path)
             for offset in stride(from: start, to: file.size, by: pace.portion) {
                 try Task.checkCancellation()
                 let count = Int(min(UInt64(pace.portion), file.size - offset))
@@ -180,7 +184,7 @@ private struct Upload {
     @discardableResult
     private func run(_ script: String, within limit: Duration? = nil) async throws -> [Substring] {
         let reply = try await shell.run(script, within: limit ?? options.stallLimit)
-        guard reply.status == 0 else { throw SSHTransferProblem(words: reply.text, needed: file.size) }
+        guard reply.status == 0 else { throw SSHTransferError(words: reply.text, needed: file.size) }
         return reply.text.split(whereSeparator: \.isWhitespace)
     }
 
@@ -189,7 +193,7 @@ private struct Upload {
     }
 }
 
-extension SSHTransferProblem {
+extension SSHTransferError {
     /// By the complaint of a program, which ends with the words of strerror(3).
     fileprivate init(words: String, needed: UInt64) {
         let complaint = words.split(separator: "\n").last { $0.contains(": ") } ?? ""

@@ -14,7 +14,7 @@ package struct SSHLocalFile: Sendable, Hashable {
     ///
     /// - Throws: ``SSHError/fileUnreadable(path:reason:)``, or `CancellationError`.
     package static func open(_ path: String) async throws -> SSHLocalFile {
-        let reader = try await LocalReader.open(path)
+        let reader = try await LocalFileReader.open(path)
         var hash = SHA256()
         var offset: UInt64 = 0
         while true {
@@ -35,22 +35,22 @@ package struct SSHLocalFile: Sendable, Hashable {
 }
 
 /// An open file, read at any place from any thread.
-final class LocalReader: Sendable {
+final class LocalFileReader: Sendable {
     let path: String
     private let descriptor: CInt
 
-    static func open(_ path: String) async throws -> LocalReader {
-        try await NIOThreadPool.singleton.runIfActive { try LocalReader(path) }
+    static func open(_ path: String) async throws -> LocalFileReader {
+        try await NIOThreadPool.singleton.runIfActive { try LocalFileReader(path) }
     }
 
     private init(_ path: String) throws(SSHError) {
-        do { descriptor = try Platform.openFile(path) } catch {
+        do { descriptor = try POSIXCalls.openFile(path) } catch {
             throw .fileUnreadable(path: path, reason: error.reason)
         }
         self.path = path
     }
 
-    deinit { Platform.closeFile(descriptor) }
+    deinit { POSIXCalls.closeFile(descriptor) }
 
     /// Up to `count` bytes of the file; fewer only at its end.
     func read(_ count: Int, at offset: UInt64) async throws -> ByteBuffer {
@@ -59,8 +59,8 @@ final class LocalReader: Sendable {
             while case let done = buffer.readableBytes, done < count {
                 let read = try buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: count - done) { free in
                     let target = UnsafeMutableRawBufferPointer(rebasing: free[..<(count - done)])
-                    do throws(PlatformError) {
-                        return try Platform.readFile(descriptor, into: target, at: offset + UInt64(done))
+                    do throws(SystemCallError) {
+                        return try POSIXCalls.readFile(descriptor, into: target, at: offset + UInt64(done))
                     } catch { throw SSHError.fileUnreadable(path: path, reason: error.reason) }
                 }
                 if read == 0 { break }

@@ -31,7 +31,7 @@ package struct SSHTransferProgress: Sendable, Equatable {
 }
 
 /// What an upload came to; the file is in its place in every case.
-package enum SSHUploadOutcome: Sendable, Equatable {
+package enum SSHUploadResult: Sendable, Equatable {
     /// The same content was there.
     case alreadyThere
     /// `resumedAt`: how much of it an earlier, broken upload had left.
@@ -39,7 +39,7 @@ package enum SSHUploadOutcome: Sendable, Equatable {
 }
 
 /// Why a file was not transferred.
-package enum SSHTransferProblem: Error, Sendable, Equatable {
+package enum SSHTransferError: Error, Sendable, Equatable {
     case noSuchFile
     case permissionDenied
     /// Its file system is mounted read-only.
@@ -54,7 +54,7 @@ package enum SSHTransferProblem: Error, Sendable, Equatable {
 }
 
 /// Keeps a transfer below its rate.
-struct TransferPace: Sendable {
+struct TransferRateLimiter: Sendable {
     private let rate: Int?
     private let clock: any Clock<Duration>
     private let elapsed: @Sendable () -> Duration

@@ -16,7 +16,7 @@ package enum HostKeyPolicy: Sendable {
     }
 
     /// Returns when the key may be trusted.
-    func admit(_ key: HostKey, of endpoint: SSHEndpoint) throws(SSHError) {
+    func admit(_ key: SSHPublicKey, of endpoint: SSHEndpoint) throws(SSHError) {
         switch self {
         case .strict(let known): try Self.admit(key, of: endpoint, known) { refusal throws(SSHError) in throw refusal }
         case .acceptNew(let file): try file.admit(key, of: endpoint)
@@ -25,7 +25,7 @@ package enum HostKeyPolicy: Sendable {
 
     /// - Parameter unknown: decides about a key that is not listed; it is given the error that refuses it.
     static func admit(
-        _ key: HostKey,
+        _ key: SSHPublicKey,
         of endpoint: SSHEndpoint,
         _ known: KnownHosts,
         unknown: (_ refusal: SSHError) throws(SSHError) -> Void

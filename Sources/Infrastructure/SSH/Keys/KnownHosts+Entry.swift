@@ -17,8 +17,8 @@ extension KnownHosts {
         /// File and line.
         let location: String
         let marker: Marker?
-        let names: Names
-        let key: HostKey
+        let names: HostMatcher
+        let key: SSHPublicKey
 
         /// - Returns: nil for an unknown marker, missing fields, or a key that does not decode to its stated type.
         init?(fields: [Substring], location: String) {
@@ -29,8 +29,8 @@ extension KnownHosts {
                 marker = known
                 fields = fields.dropFirst()
             }
-            guard fields.count >= 3, let names = Names(fields[fields.startIndex]),
-                let key = HostKey(base64: fields[fields.startIndex + 2]), key.type == fields[fields.startIndex + 1]
+            guard fields.count >= 3, let names = HostMatcher(fields[fields.startIndex]),
+                let key = SSHPublicKey(base64: fields[fields.startIndex + 2]), key.type == fields[fields.startIndex + 1]
             else { return nil }
             self.location = location
             self.marker = marker
@@ -39,14 +39,14 @@ extension KnownHosts {
         }
     }
 
-    enum Names: Sendable {
+    enum HostMatcher: Sendable {
         /// `|1|salt|digest`: HMAC-SHA1 of the name, keyed with the salt.
         case hashed(salt: [UInt8], digest: [UInt8])
-        case patterns([Pattern])
+        case patterns([HostPattern])
 
         init?(_ field: Substring) {
             guard field.hasPrefix("|") else {
-                self = .patterns(field.split(separator: ",").map(Pattern.init))
+                self = .patterns(field.split(separator: ",").map(HostPattern.init))
                 return
             }
             let parts = field.split(separator: "|")
@@ -74,7 +74,7 @@ extension KnownHosts {
         }
     }
 
-    struct Pattern: Sendable {
+    struct HostPattern: Sendable {
         let text: String
         let isNegated: Bool
 
@@ -86,6 +86,6 @@ extension KnownHosts {
         var isPlain: Bool { !isNegated && !text.utf8.contains { $0 == UInt8(ascii: "*") || $0 == UInt8(ascii: "?") } }
 
         /// `*` stands for any characters, `?` for one.
-        func matches(_ name: String) -> Bool { Wildcard(text).matches(name) }
+        func matches(_ name: String) -> Bool { WildcardPattern(text).matches(name) }
     }
 }

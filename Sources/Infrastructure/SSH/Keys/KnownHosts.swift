@@ -3,7 +3,7 @@
 /// A parsed `known_hosts` file.
 package struct KnownHosts: Sendable {
     /// One listed key, with the place where it stands.
-    package struct Pin: Sendable, Hashable {
+    package struct ListedKey: Sendable, Hashable {
         /// File and line, such as `known_hosts:12`.
         package let location: String
         /// The key's type, such as `ssh-ed25519`.
@@ -13,17 +13,17 @@ package struct KnownHosts: Sendable {
     }
 
     /// What the file says about a key that a server has shown.
-    package enum Verdict: Sendable, Equatable {
+    package enum VerificationResult: Sendable, Equatable {
         /// Listed for this host.
         case trusted
         /// Not listed. The host may be listed with keys of other types; those are given.
         case unknown(listedTypes: [String])
         /// The host is listed with other keys of this type.
-        case mismatch(expected: [Pin])
+        case mismatch(expected: [ListedKey])
         /// Listed as revoked.
-        case revoked(Pin)
+        case revoked(ListedKey)
         /// The host is listed only through a certificate authority, which libssh2 cannot check.
-        case certificateAuthorityOnly(Pin)
+        case certificateAuthorityOnly(ListedKey)
     }
 
     /// The first file's name in messages.
@@ -63,7 +63,7 @@ package struct KnownHosts: Sendable {
     /// Judges the key that the server at this address has shown.
     ///
     /// As in OpenSSH, a key listed for the bare host is also good on another port, but never counts against it.
-    package func verdict(on key: HostKey, host: String, port: Int) -> Verdict {
+    package func verdict(on key: SSHPublicKey, host: String, port: Int) -> VerificationResult {
         let listed = entries(for: Self.name(host: host, port: port))
         let elsewhere = port == 22 ? [] : entries(for: host)
         if let revoked = (listed + elsewhere).first(where: { $0.marker == .revoked && $0.key == key }) {
@@ -80,10 +80,10 @@ package struct KnownHosts: Sendable {
     }
 
     /// What is listed of a server, before it has shown a key.
-    func server(host: String, port: Int) -> KnownServer {
+    func server(host: String, port: Int) -> KnownHostKeyTypes {
         let listed = allEntries(host: host, port: port)
         var seen: Set<String> = []
-        return KnownServer(
+        return KnownHostKeyTypes(
             keyTypes: listed.filter { $0.marker == nil }.map(\.key.type).filter { seen.insert($0).inserted },
             isByAuthority: listed.contains { $0.marker == .certificateAuthority }
                 && !listed.contains { $0.marker == nil }
@@ -108,7 +108,7 @@ package struct KnownHosts: Sendable {
         return indices.sorted().map { entries[$0] }
     }
 
-    private func pin(_ entry: Entry) -> Pin {
-        Pin(location: entry.location, type: entry.key.type, fingerprint: entry.key.fingerprint)
+    private func pin(_ entry: Entry) -> ListedKey {
+        ListedKey(location: entry.location, type: entry.key.type, fingerprint: entry.key.fingerprint)
     }
 }

@@ -20,7 +20,7 @@ package final class KnownHostsFile: Sendable {
     var known: KnownHosts { state.withLock { $0.known } }
 
     private static func text(of path: String) throws(SSHError) -> String {
-        do { return String(decoding: try Platform.contents(ofFile: path, limit: 64 << 20), as: UTF8.self) } catch {
+        do { return String(decoding: try POSIXCalls.contents(ofFile: path, limit: 64 << 20), as: UTF8.self) } catch {
             if error.isNoSuchFile { return "" }
             throw .fileUnreadable(path: path, reason: error.reason)
         }
@@ -29,12 +29,12 @@ package final class KnownHostsFile: Sendable {
     /// Returns when the key may be trusted; a new server is on the disk by then.
     ///
     /// Under the lock, so that of two connections to a new server the second is held to the first one's key.
-    func admit(_ key: HostKey, of endpoint: SSHEndpoint) throws(SSHError) {
+    func admit(_ key: SSHPublicKey, of endpoint: SSHEndpoint) throws(SSHError) {
         try state.withLock { state throws(SSHError) in
             let known = state.known
             try HostKeyPolicy.admit(key, of: endpoint, known) { _ throws(SSHError) in
                 let line = "\(endpoint.knownHostsName) \(key.text)"
-                do throws(PlatformError) { try Platform.appendLine(line, toFile: path) } catch {
+                do throws(SystemCallError) { try POSIXCalls.appendLine(line, toFile: path) } catch {
                     throw .hostKeyNotRecorded(endpoint, fingerprint: key.fingerprint, reason: error.reason)
                 }
                 state.added += 1

@@ -2,13 +2,13 @@ import NIOCore
 
 extension SSHConnection {
     /// Logs in with the credentials in order: certificates, the keys of agents, the files of keys.
-    func logIn(with credentials: Credentials, limit: Duration) async throws {
-        let keys = await LoginKeys(credentials, on: loop, limit: limit)
+    func logIn(with credentials: LoadedSSHCredentials, limit: Duration) async throws {
+        let keys = await SSHLoginKeys(credentials, on: loop, limit: limit)
         defer { keys.close() }
         try await perform { [endpoint] (engine, promise: EventLoopPromise<Void>) in
             let candidates = keys.candidates { engine.drive() }
-            let login = Login(endpoint: endpoint, candidates: candidates, notes: keys.notes)
-            let operation = SetupOperation(promise, step: login.step) { failure, _ in
+            let login = SSHAuthenticator(endpoint: endpoint, candidates: candidates, notes: keys.notes)
+            let operation = SSHSetupOperation(promise, step: login.step) { failure, _ in
                 .connectionLost(endpoint, reason: failure.message)
             }
             engine.start(operation, limit: limit) { _ in .timedOut(endpoint, .authentication, after: limit) }

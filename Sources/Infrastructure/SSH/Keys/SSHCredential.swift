@@ -5,7 +5,7 @@ package enum SSHCredential: Sendable, Hashable {
     /// The keys of an agent that listens on this socket; an agent that is not there is passed over.
     ///
     /// - Parameter only: these keys of it; nil for all. Servers count each against `MaxAuthTries`.
-    case agent(socket: String, only: [HostKey]? = nil)
+    case agent(socket: String, only: [SSHPublicKey]? = nil)
     /// A private key in OpenSSH's or PEM format, read for each connection.
     case privateKeyFile(path: String, passphrase: String?)
     /// A private key that was read, and decrypted, before.
@@ -15,10 +15,10 @@ package enum SSHCredential: Sendable, Hashable {
 }
 
 /// Credentials made ready: agents, and keys that were read.
-struct Credentials: Sendable {
-    var agents: [(socket: String, only: [HostKey]?)] = []
+struct LoadedSSHCredentials: Sendable {
+    var agents: [(socket: String, only: [SSHPublicKey]?)] = []
     var keys: [SSHPrivateKey] = []
-    var certificates: [UserCertificate] = []
+    var certificates: [SSHUserCertificate] = []
     /// What cannot be tried, for messages.
     var notes: [String] = []
 
@@ -30,7 +30,7 @@ struct Credentials: Sendable {
             case .agent(let socket, let only): agents.append((socket, only))
             case .privateKey(let key): keys.append(key)
             case .certificateFile(let path):
-                if let certificate = UserCertificate(path: path) {
+                if let certificate = SSHUserCertificate(path: path) {
                     certificates.append(certificate)
                 } else {
                     notes.append("no certificate (\(path))")

@@ -15,10 +15,10 @@ package struct SSHPrivateKey: Sendable, Hashable {
     /// The key's type, such as `ssh-ed25519`; nil where the format hides it.
     let type: String?
     /// The public half; OpenSSH's format has it in clear even in an encrypted file.
-    let publicKey: HostKey?
+    let publicKey: SSHPublicKey?
     let isEncrypted: Bool
     /// The secret half, where it is at hand and of a type that signs without libssh2.
-    let secret: SecretKey?
+    let secret: SSHSigningKey?
 
     package static func == (left: SSHPrivateKey, right: SSHPrivateKey) -> Bool {
         left.path == right.path && left.text == right.text && left.passphrase == right.passphrase
@@ -50,7 +50,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
 
     init(path: String, passphrase: String?) throws(SSHError) {
         let bytes: [UInt8]
-        do { bytes = try Platform.contents(ofFile: path, limit: Self.sizeLimit) } catch {
+        do { bytes = try POSIXCalls.contents(ofFile: path, limit: Self.sizeLimit) } catch {
             throw .keyUnreadable(path: path, reason: error.reason)
         }
         try self.init(text: String(decoding: bytes, as: UTF8.self), path: path, passphrase: passphrase)
@@ -64,7 +64,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
         let isPEM = !begin.contains("OPENSSH")
         let facts = isPEM ? Self.pemFacts(begin, lines, text, passphrase) : Self.openSSHFacts(lines, passphrase)
         guard let facts else { throw .keyUnusable(path: path, reason: "its content is damaged") }
-        if let type = facts.publicKey?.type, !LibSSH2.Offer.hostKeys.contains(type) {
+        if let type = facts.publicKey?.type, !LibSSH2.OfferedAlgorithms.hostKeys.contains(type) {
             throw .keyUnusable(path: path, reason: "libssh2 cannot sign with a key of the type \(type)")
         }
         if facts.isEncrypted, passphrase == nil { throw .keyNeedsPassphrase(path: path) }
@@ -80,40 +80,40 @@ package struct SSHPrivateKey: Sendable, Hashable {
 
     var isRSA: Bool { type == "ssh-rsa" }
 
-    private struct Facts {
+    private struct ParsedKey {
         var type: String?
-        var publicKey: HostKey?
+        var publicKey: SSHPublicKey?
         var isEncrypted: Bool
         /// The passphrase does not open it.
         var isShut = false
-        var secret: SecretKey?
+        var secret: SSHSigningKey?
     }
 
     /// OpenSSH's own format: magic, cipher, key derivation, its options, number of keys, public key, private part
     /// (PROTOCOL.key in the OpenSSH sources).
-    private static func openSSHFacts(_ lines: [Substring], _ passphrase: String?) -> Facts? {
+    private static func openSSHFacts(_ lines: [Substring], _ passphrase: String?) -> ParsedKey? {
         let body = lines.filter { !$0.hasPrefix("-") }.joined()
         guard let data = Data(base64Encoded: body) else { return nil }
-        var reader = WireReader(data)
+        var reader = SSHWireReader(data)
         guard reader.skip(prefix: Array("openssh-key-v1\0".utf8)), let cipher = reader.string(),
             let derivation = reader.string(), let options = reader.string(), reader.uint32() == 1,
-            let blob = reader.string(), let publicKey = HostKey(blob: blob), let section = reader.string()
+            let blob = reader.string(), let publicKey = SSHPublicKey(blob: blob), let section = reader.string()
         else { return nil }
         let name = String(decoding: cipher, as: UTF8.self)
-        var facts = Facts(publicKey: publicKey, isEncrypted: name != "none")
+        var facts = ParsedKey(publicKey: publicKey, isEncrypted: name != "none")
         if !facts.isEncrypted {
-            facts.secret = SecretKey(section: section)
+            facts.secret = SSHSigningKey(section: section)
         } else if let passphrase, !passphrase.isEmpty, derivation == Array("bcrypt".utf8) {
-            var options = WireReader(options)
+            var options = SSHWireReader(options)
             guard let salt = options.string(), let rounds = options.uint32() else { return nil }
-            let plain = PassphraseCipher.decrypt(
+            let plain = OpenSSHKeyCipher.decrypt(
                 section,
                 cipher: name,
                 passphrase: passphrase,
                 salt: salt,
                 rounds: rounds
             )
-            facts.secret = plain.flatMap(SecretKey.init)
+            facts.secret = plain.flatMap(SSHSigningKey.init)
             // A section begins with the same number twice.
             facts.isShut = plain.map { $0.prefix(4) != $0.dropFirst(4).prefix(4) } ?? false
         }
@@ -125,14 +125,14 @@ package struct SSHPrivateKey: Sendable, Hashable {
         _ lines: [Substring],
         _ text: String,
         _ passphrase: String?
-    ) -> Facts {
+    ) -> ParsedKey {
         let isEncrypted =
             begin.contains("ENCRYPTED") || lines.contains { $0.hasPrefix("Proc-Type:") && $0.contains("ENCRYPTED") }
-        var facts = Facts(type: begin.contains("RSA") ? "ssh-rsa" : nil, isEncrypted: isEncrypted)
+        var facts = ParsedKey(type: begin.contains("RSA") ? "ssh-rsa" : nil, isEncrypted: isEncrypted)
         if let key = RSAKey(pem: text, passphrase: passphrase) {
-            let numbers = WireReader.number(key.exponent) + WireReader.number(key.modulus)
-            facts.publicKey = HostKey(blob: WireReader.field(Array("ssh-rsa".utf8)) + numbers)
-            facts.secret = SecretKey(key)
+            let numbers = SSHWireReader.number(key.exponent) + SSHWireReader.number(key.modulus)
+            facts.publicKey = SSHPublicKey(blob: SSHWireReader.field(Array("ssh-rsa".utf8)) + numbers)
+            facts.secret = SSHSigningKey(key)
         }
         return facts
     }

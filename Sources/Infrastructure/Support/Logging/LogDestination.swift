@@ -27,7 +27,7 @@ package struct LogDestination: Sendable {
         let descriptor = open(file, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOCTTY, 0o600)
         guard descriptor >= 0 else {
             let reason = String(cString: strerror(errno))
-            throw Objection(
+            throw UserError(
                 "--log-file \(file): cannot be written (\(reason)): name a file in a folder that you can write to",
                 isUsage: true
             )

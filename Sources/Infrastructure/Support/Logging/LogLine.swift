@@ -35,7 +35,7 @@ package struct LogLine {
             switch scalar {
             case "\"", "\\": "\\\(scalar)"
             case "\n": "\\n"
-            case _ where VisibleText.isControl(scalar): "\\u{\(String(scalar.value, radix: 16))}"
+            case _ where TerminalSafeText.isControl(scalar): "\\u{\(String(scalar.value, radix: 16))}"
             default: String(scalar)
             }
         }.joined()

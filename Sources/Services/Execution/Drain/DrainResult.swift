@@ -14,13 +14,18 @@ package struct DrainResult: Encodable, Sendable {
     var refusals: Int
     var seconds: Double
     /// What the readers call things.
-    private let terms: Terms
+    private let terms: OrchestratorWording
 
     private enum CodingKeys: CodingKey {
         case apiVersion, kind, node, podsGone, podsDeleted, refusals, seconds
     }
 
-    package init(_ node: String, _ events: [RecordedEvent], since start: Instant, in terms: Terms = Terms()) {
+    package init(
+        _ node: String,
+        _ events: [RecordedEvent],
+        since start: Instant,
+        in terms: OrchestratorWording = OrchestratorWording()
+    ) {
         (self.node, self.terms) = (node, terms)
         podsGone = events.compactMap { if case .podGone(_, let pod, _) = $0.event { "\(pod)" } else { nil } }
         podsDeleted = events.compactMap {

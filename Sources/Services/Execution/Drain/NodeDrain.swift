@@ -9,7 +9,7 @@ package import Support
 package struct NodeDrain: Sendable {
     package let record: RunRecord
     /// What the rollout is told of it.
-    package let outline: RolloutOutline
+    package let outline: RunSpec
     private let node: String
     private let plan: Plan
     private let limit: Duration
@@ -20,39 +20,44 @@ package struct NodeDrain: Sendable {
     ///   - podLimit: for one pod to end; nil for as long as all of them may take.
     package init(_ node: String, _ plan: Plan, as record: RunRecord, limit: Duration, podLimit: Duration?) {
         (self.node, self.plan, self.record, self.limit) = (node, plan, record, limit)
-        outline = RolloutOutline(
+        outline = RunSpec(
             waves: [plan.wave(emptying: node)],
             steps: [:],
             defaultBudget: plan.policy.defaultBudget,
             jobs: plan.policy.jobs,
             waivers: plan.policy.waivers,
             returnsNodes: false,
-            deadlines: Deadlines(drain: limit, pod: podLimit, nodeReady: limit, recover: limit)
+            deadlines: RunTimeouts(drain: limit, pod: podLimit, nodeReady: limit, recover: limit)
         )
     }
 
     /// - Parameter wasCordoned: the node was found cordoned, and stays so.
     package func run(
-        on control: any ClusterControl,
+        on control: any ClusterMaintenanceAPI,
         journal: any RunJournal,
-        time: any Timepiece,
+        time: any WallClock,
         wasCordoned: Bool,
-        report: @escaping @Sendable (RunNews) -> Void
-    ) -> CampaignRun {
-        let proof = WaveProof(
+        report: @escaping @Sendable (RunUpdate) -> Void
+    ) -> RunExecutor {
+        let proof = LiveWaveValidator(
             policy: plan.policy,
             campaign: plan.campaign,
             run: record.id,
             time: time,
             drainLimit: limit
         )
-        return CampaignRun(
+        return RunExecutor(
             RunSetup(run: record, outline: outline, jobs: [:]),
-            control: DrainControl(base: control, node: node, person: record.startedBy, wasCordoned: wasCordoned),
-            shell: NoShell(),
+            control: ManualDrainClusterClient(
+                base: control,
+                node: node,
+                person: record.startedBy,
+                wasCordoned: wasCordoned
+            ),
+            shell: NoOpNodeShell(),
             journal: journal,
             time: time,
-            judge: DrainProof(node: node, proof: proof),
+            judge: ManualDrainValidator(node: node, proof: proof),
             report: report
         )
     }
@@ -95,21 +100,21 @@ extension Plan {
 }
 
 /// Nothing is done on the machine itself.
-private struct NoShell: NodeShell {
-    func ask(needed script: String, on node: NodeTarget, variables: [String: String]) async throws -> StepReport {
+private struct NoOpNodeShell: NodeShell {
+    func ask(needed script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
         StepReport(name: "needed", outcome: .done)
     }
 
-    func reach(_ node: NodeTarget) async throws {}
+    func reach(_ node: NodeSSHTarget) async throws {}
 
     func perform(
         _ step: PlaybookStep,
-        on node: NodeTarget,
+        on node: NodeSSHTarget,
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        pass: StepPass
+        pass: StepGuard
     ) async throws -> StepReport {
-        throw Objection("\(node.node): a drain has no steps")
+        throw UserError("\(node.node): a drain has no steps")
     }
 }

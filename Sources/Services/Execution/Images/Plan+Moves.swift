@@ -9,7 +9,7 @@ extension Plan {
         if waves.contains(where: { !$0.moves.isEmpty }) { return self }
         var rest = campaign
         rest.skippedNodes += done.sorted()
-        var planner = CampaignPlanner(cluster: cluster, policy: policy, campaign: rest, createdAt: now)
+        var planner = Planner(cluster: cluster, policy: policy, campaign: rest, createdAt: now)
         // Any places will do.
         (planner.effort, planner.detail) = (0, .waves)
         var plan = self

@@ -6,7 +6,7 @@ extension Plan {
     /// - Throws: ``Ports/Objection`` where the cluster only has nodes of the same names.
     package func requireOwnNodes(in cluster: Cluster) throws {
         guard isForOtherNodes(than: cluster) else { return }
-        throw Objection(
+        throw UserError(
             "the plan was made for another cluster, or all its nodes were installed again since: their names are the same, "
                 + "but not their UIDs: check which cluster you name, for example by --context, or plan again"
         )

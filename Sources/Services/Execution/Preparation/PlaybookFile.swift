@@ -16,15 +16,16 @@ package struct PlaybookFile: Sendable {
     package init(_ name: String) throws {
         if let builtIn = Self.builtInText(name, named: name) {
             try self.init(name: name, text: builtIn, folder: nil)
-        } else if let data = try GivenFile.contents(of: name) {
-            try self.init(file: name, text: try WrittenText.decode(data, of: name))
+        } else if let data = try UserInputFile.contents(of: name) {
+            try self.init(file: name, text: try TextFileDecoder.decode(data, of: name))
         } else {
             let stem = URL(fileURLWithPath: name).deletingPathExtension().lastPathComponent
             let nearest =
-                PlaybookCatalog.names.contains(stem) ? stem : Suggestion.nearest(to: stem, in: PlaybookCatalog.names)
+                PlaybookCatalog.names.contains(stem)
+                ? stem : SpellingSuggestion.nearest(to: stem, in: PlaybookCatalog.names)
             let fix =
                 nearest.map { "did you mean the built-in \($0)?" } ?? "name a file, or one of `evenkeel playbook list`"
-            throw Objection("\(name): there is no such playbook: \(fix)")
+            throw UserError("\(name): there is no such playbook: \(fix)")
         }
     }
 
@@ -39,17 +40,17 @@ package struct PlaybookFile: Sendable {
     }
 
     /// - Parameter text: the content of `file`.
-    package init(file: String, text: String) throws(YAMLProblems) {
+    package init(file: String, text: String) throws(YAMLValidationError) {
         try self.init(name: file, text: text, folder: URL(fileURLWithPath: file).deletingLastPathComponent().path)
     }
 
     /// - Parameter folder: where included files are looked for first; nil for a built-in playbook.
-    private init(name: String, text: String, folder: String?) throws(YAMLProblems) {
+    private init(name: String, text: String, folder: String?) throws(YAMLValidationError) {
         let resolved = try Playbook.resolve(file: name, text: text) { include in
             guard let folder else { return nil }
             let path = include.hasPrefix("/") ? include : "\(folder)/\(include)"
-            guard !LocalFolder.exists(at: path), let data = try GivenFile.contents(of: path) else { return nil }
-            return try WrittenText.decode(data, of: path)
+            guard !LocalFolder.exists(at: path), let data = try UserInputFile.contents(of: path) else { return nil }
+            return try TextFileDecoder.decode(data, of: path)
         }
         (self.name, playbook, self.text) = (name, resolved.playbook, resolved.text.text)
     }

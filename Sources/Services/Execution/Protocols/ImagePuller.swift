@@ -1,10 +1,10 @@
 /// Has a machine's container runtime fetch an image.
 package protocol ImagePuller: Sendable {
     /// - Throws: where the machine cannot be reached.
-    func pull(_ image: String, on node: NodeTarget) async throws -> PullOutcome
+    func pull(_ image: String, on node: NodeSSHTarget) async throws -> ImagePullOutcome
 }
 
-package enum PullOutcome: Hashable, Sendable {
+package enum ImagePullOutcome: Hashable, Sendable {
     case pulled
     case wasThere
     /// Nothing on the machine can be asked to do so.

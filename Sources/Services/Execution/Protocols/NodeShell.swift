@@ -4,10 +4,10 @@ package import Rollout
 /// What a run needs of a machine.
 package protocol NodeShell: Sendable {
     /// Connects and logs in, so that a wrong key or an unknown host is known before the first cordon.
-    func reach(_ node: NodeTarget) async throws
+    func reach(_ node: NodeSSHTarget) async throws
 
     /// Asks which machine answers there.
-    func identity(of node: NodeTarget) async throws -> MachineIdentity
+    func identity(of node: NodeSSHTarget) async throws -> MachineIdentity
 
     /// Does one playbook step: check, run, reboot, verify, with its retries and time limit.
     ///
@@ -17,17 +17,17 @@ package protocol NodeShell: Sendable {
     ///   - rebootedFrom: the boot id from before a reboot that an earlier, interrupted attempt had begun.
     func perform(
         _ step: PlaybookStep,
-        on node: NodeTarget,
+        on node: NodeSSHTarget,
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        pass: StepPass
+        pass: StepGuard
     ) async throws -> StepReport
 
     /// Asks a playbook's `needed` whether anything is to be done on the node.
     ///
     /// - Returns: `done` where there is, `alreadyDone` where there is not; `failed` where the script says neither.
-    func ask(needed script: String, on node: NodeTarget, variables: [String: String]) async throws -> StepReport
+    func ask(needed script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport
 
     /// Looks whether a script that Evenkeel has started runs on the machine, whichever process has started it.
     ///
@@ -35,14 +35,14 @@ package protocol NodeShell: Sendable {
     ///   - step: whose script it may be: the machine is asked as the same user.
     ///   - isToEnd: the script and all that it has started are told to end.
     /// - Returns: nil where none runs.
-    func scriptAtWork(like step: PlaybookStep, on node: NodeTarget, isToEnd: Bool) async throws -> ScriptAtWork?
+    func scriptAtWork(like step: PlaybookStep, on node: NodeSSHTarget, isToEnd: Bool) async throws -> RunningScript?
 
     /// Closes the connection to a machine on which nothing more is to be done for now.
-    func leave(_ node: NodeTarget) async
+    func leave(_ node: NodeSSHTarget) async
 }
 
 /// A script that runs on a machine.
-package struct ScriptAtWork: Hashable, Sendable {
+package struct RunningScript: Hashable, Sendable {
     /// Nil where the machine does not tell.
     package var process: Int?
 
@@ -53,22 +53,25 @@ package struct ScriptAtWork: Hashable, Sendable {
 }
 
 extension NodeShell {
-    package func leave(_ node: NodeTarget) async {}
+    package func leave(_ node: NodeSSHTarget) async {}
 
-    package func scriptAtWork(like step: PlaybookStep, on node: NodeTarget, isToEnd: Bool) async throws -> ScriptAtWork?
-    {
+    package func scriptAtWork(
+        like step: PlaybookStep,
+        on node: NodeSSHTarget,
+        isToEnd: Bool
+    ) async throws -> RunningScript? {
         nil
     }
 
-    package func identity(of node: NodeTarget) async throws -> MachineIdentity { MachineIdentity() }
+    package func identity(of node: NodeSSHTarget) async throws -> MachineIdentity { MachineIdentity() }
 }
 
 /// A machine and how to reach it.
-package struct NodeTarget: Hashable, Sendable {
+package struct NodeSSHTarget: Hashable, Sendable {
     package var node: String
-    package var ssh: NodeSSH
+    package var ssh: NodeSSHAddress
 
-    package init(node: String, ssh: NodeSSH) {
+    package init(node: String, ssh: NodeSSHAddress) {
         self.node = node
         self.ssh = ssh
     }

@@ -1,7 +1,7 @@
 package import ClusterModel
 
 /// How one maintenance window of one entry has ended.
-package struct WindowOutcome: Hashable, Sendable, Codable {
+package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
     /// Hooks, `evenkeel status`, metrics and site reports have the raw values.
     package enum Result: String, CaseIterable, Hashable, Sendable, Codable {
         case done, nothingNeeded, skipped, partlyDone, failed
@@ -49,18 +49,24 @@ package struct WindowOutcome: Hashable, Sendable, Codable {
 }
 
 /// A message for hooks that some of them have not taken yet.
-package struct MaintenanceNotice: Hashable, Sendable, Codable {
+package struct PendingHookNotification: Hashable, Sendable, Codable {
     /// The moment of the hooks: `blocked`, `windowEnded` or `heartbeat`.
     package var event: String
     package var at: Instant
     package var text: String
     /// The name of the entry.
     package var maintenance: String?
-    package var outcome: WindowOutcome?
+    package var outcome: MaintenanceWindowOutcome?
     /// The keys of the hooks that still have to get it.
     package var waitingHooks: [String] = []
 
-    package init(event: String, at: Instant, text: String, maintenance: String? = nil, outcome: WindowOutcome? = nil) {
+    package init(
+        event: String,
+        at: Instant,
+        text: String,
+        maintenance: String? = nil,
+        outcome: MaintenanceWindowOutcome? = nil
+    ) {
         (self.event, self.at, self.text, self.maintenance, self.outcome) = (event, at, text, maintenance, outcome)
     }
 }
@@ -94,13 +100,13 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
         package var asksNodes = false
         /// All nodes have had their turn. They are only asked once more whether they still need one.
         package var isWorkDone = false
-        package var retry: Retry?
+        package var retry: RetryBackoff?
 
         package init(closing: Instant) { self.closing = closing }
     }
 
     /// The pause after a failure.
-    package struct Retry: Hashable, Sendable, Codable {
+    package struct RetryBackoff: Hashable, Sendable, Codable {
         /// How many came one after another.
         package var failures: Int
         package var notBefore: Instant
@@ -109,7 +115,7 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
     }
 
     /// A run as it was seen last. What it has done since is added to a window once.
-    package struct KnownRun: Hashable, Sendable, Codable {
+    package struct RunProgressAtLastPoll: Hashable, Sendable, Codable {
         package var id: String
         package var hands: Int
         package var doneNodes: [String]
@@ -123,7 +129,7 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
     }
 
     /// A person has paused a run on which no process was at work. The pause ends when a process takes the run up.
-    package struct Pause: Hashable, Sendable, Codable {
+    package struct IdleRunPauseRequest: Hashable, Sendable, Codable {
         package var run: String
         package var hands: Int
         package var who: String
@@ -146,23 +152,23 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
     /// By entry.
     package var open: [String: OpenWindow]?
     /// The latest outcomes, oldest first.
-    package var outcomes: [WindowOutcome]?
+    package var outcomes: [MaintenanceWindowOutcome]?
     /// By entry: when all of its nodes were up to date last.
     package var lastSuccess: [String: Instant]?
-    package var notices: [MaintenanceNotice]?
-    package var pause: Pause?
+    package var notices: [PendingHookNotification]?
+    package var pause: IdleRunPauseRequest?
     /// A run that was given up while it waited for its window. Only the cluster's copy may still know it.
-    package var discardedRun: KnownRun?
-    package var lastRun: KnownRun?
+    package var discardedRun: RunProgressAtLastPoll?
+    package var lastRun: RunProgressAtLastPoll?
     /// A process was started, or the last run had nodes out of service when it could be read last.
     package var mayHaveNodesOut: Bool?
     /// For the finishing or giving up of the last run.
-    package var retry: Retry?
+    package var retry: RetryBackoff?
 
     package init() {}
 
     /// The last outcome of each entry, by their names.
-    package var lastOutcomes: [WindowOutcome] {
+    package var lastOutcomes: [MaintenanceWindowOutcome] {
         Dictionary((outcomes ?? []).map { ($0.maintenance, $0) }) { $1 }.values.sorted {
             $0.maintenance < $1.maintenance
         }

@@ -5,7 +5,7 @@ package import Rollout
 /// and the cluster's copy give the same answer.
 package struct RunSummary: Hashable, Sendable {
     /// Why no process is at work on a run that is not over. `evenkeel status` prints the raw values.
-    package enum Stop: String, Hashable, Sendable, Codable {
+    package enum StopCause: String, Hashable, Sendable, Codable {
         /// It waits for its next maintenance window, or could not prove a wave safe in this one.
         case window
         /// Its service was stopped.
@@ -19,7 +19,7 @@ package struct RunSummary: Hashable, Sendable {
 
     package enum State: Hashable, Sendable {
         case finished, aborted, atWork
-        case stopped(Stop)
+        case stopped(StopCause)
     }
 
     package var id: String
@@ -27,7 +27,7 @@ package struct RunSummary: Hashable, Sendable {
     /// Why it has stopped, for people.
     package var reason = ""
     /// Nil for a run of an older release.
-    package var terms: RunTerms?
+    package var terms: RunStartConditions?
     /// How many processes have taken it up.
     package var hands = 0
     /// The nodes whose maintenance is over, sorted.
@@ -55,7 +55,7 @@ extension RunSummary {
     /// - Parameters:
     ///   - rollout: the state after `events`.
     ///   - isAtWork: a process has the run's lock or lease.
-    package init(id: String, _ events: [RecordedEvent], _ rollout: Rollout, isAtWork: Bool) {
+    package init(id: String, _ events: [RecordedEvent], _ rollout: RunStateMachine, isAtWork: Bool) {
         self.init(id: id, state: .atWork)
         var last = LastProcess()
         var next: LastProcess?
@@ -93,7 +93,7 @@ extension RunSummary {
     /// What the last process has recorded of its end.
     private struct LastProcess {
         var halt: (reason: String, code: HaltCode?)?
-        var requests: [(source: StopSource, who: String?, at: Instant)] = []
+        var requests: [(source: StopRequestSource, who: String?, at: Instant)] = []
         var isInterrupted = false
 
         mutating func add(_ entry: RecordedEvent) {
@@ -117,7 +117,7 @@ extension RunSummary {
     }
 
     /// A failure or a person counts before all else, also if the process died before it came to its halt.
-    private static func stop(of process: LastProcess, _ rollout: Rollout) -> (Stop, String) {
+    private static func stop(of process: LastProcess, _ rollout: RunStateMachine) -> (StopCause, String) {
         if rollout.isAborting { return (.person, "a person has begun to abort it") }
         if let failure = failure(of: process, rollout) { return (.failure, failure) }
         if let who = process.person { return (.person, "it was paused by \(who)") }
@@ -130,7 +130,7 @@ extension RunSummary {
     }
 
     /// What a person must look at; nil where there is nothing.
-    private static func failure(of process: LastProcess, _ rollout: Rollout) -> String? {
+    private static func failure(of process: LastProcess, _ rollout: RunStateMachine) -> String? {
         if let (name, node) = rollout.nodes.filter(\.value.isHarmed).min(by: { $0.key < $1.key }) {
             return "\(name): \(node.failure?.reason ?? "failed")"
         }
@@ -141,7 +141,7 @@ extension RunSummary {
     }
 }
 
-extension Event {
+extension RunEvent {
     /// The process that has taken the run up; nil for other events.
-    package var hand: RunHand? { if case .takenUp(let hand) = self { hand } else { nil } }
+    package var hand: RunSession? { if case .takenUp(let hand) = self { hand } else { nil } }
 }

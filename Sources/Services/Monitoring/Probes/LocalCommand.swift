@@ -36,7 +36,7 @@ package enum LocalCommand {
         log(result.terminationStatus, since: start)
         if result.terminationStatus.isSuccess { return Data(result.standardOutput.utf8) }
         let words = result.standardError.split(separator: "\n").last.map(String.init) ?? "no output"
-        throw Objection("it ended with \(result.terminationStatus): \(words)")
+        throw UserError("it ended with \(result.terminationStatus): \(words)")
     }
 
     /// - Parameter mayAsk: whether the command may ask for a password on the terminal.
@@ -78,7 +78,7 @@ package enum LocalCommand {
             }
             group.addTask {
                 try await ContinuousClock().sleep(for: timeout)
-                return "the command ran out of time after \(DurationLabel.text(timeout))"
+                return "the command ran out of time after \(DurationFormatter.text(timeout))"
             }
             defer { group.cancelAll() }
             return try await group.next() ?? nil

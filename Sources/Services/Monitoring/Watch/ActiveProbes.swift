@@ -8,8 +8,8 @@ import Support
 /// The probes of the settings, and the one of the control plane, at work while a run or a watch goes on.
 package struct ActiveProbes: Sendable {
     private let runner: ProbeRunner
-    private let prober: SystemProber
-    private let file: ObservationFile
+    private let prober: LiveWorkloadProber
+    private let file: ObservationDatabase
     private let note: @Sendable (String) -> Void
     /// Those of the settings.
     package let count: Int
@@ -19,10 +19,10 @@ package struct ActiveProbes: Sendable {
     ///   - path: of the observations.
     ///   - note: tells a person what goes wrong.
     package static func open(
-        _ settings: SiteSettings,
-        _ access: @autoclosure () throws -> SSHAccess,
+        _ settings: Settings,
+        _ access: @autoclosure () throws -> SSHAccessResolver,
         in cluster: Cluster,
-        on backend: any Backend,
+        on backend: any ClusterBackend,
         path: String,
         note: @escaping @Sendable (String) -> Void
     ) async throws -> ActiveProbes {
@@ -32,7 +32,7 @@ package struct ActiveProbes: Sendable {
             note("evenkeel: probes: the cluster has no workload \(workload) at present")
         }
         let names = Set(probes.compactMap(\.via))
-        let prober = SystemProber(
+        let prober = LiveWorkloadProber(
             passage: names.isEmpty ? nil : try await passage(through: names, settings, try access(), cluster),
             authorities: settings.ca,
             api: { try await backend.isReady() },
@@ -43,29 +43,29 @@ package struct ActiveProbes: Sendable {
         if ![Cluster.etcd, Cluster.dqlite].contains(cluster.store) {
             own.workload = "\(backend.clusterName)/control-plane"
         }
-        return ActiveProbes(probes + [own], prober, try ObservationFile.open(path: path), note)
+        return ActiveProbes(probes + [own], prober, try ObservationDatabase.open(path: path), note)
     }
 
     private init(
         _ probes: [ProbeSettings],
-        _ prober: SystemProber,
-        _ file: ObservationFile,
+        _ prober: LiveWorkloadProber,
+        _ file: ObservationDatabase,
         _ note: @escaping @Sendable (String) -> Void
     ) {
         (self.prober, self.file, self.note) = (prober, file, note)
         count = probes.count - 1
-        runner = ProbeRunner(probes, prober: prober, log: file, time: SystemTime())
+        runner = ProbeRunner(probes, prober: prober, log: file, time: MonotonicWallClock())
     }
 
     private static func passage(
         through names: Set<String>,
-        _ settings: SiteSettings,
-        _ access: SSHAccess,
+        _ settings: Settings,
+        _ access: SSHAccessResolver,
         _ cluster: Cluster
-    ) async throws -> ProbePassage {
+    ) async throws -> ProbeTunnels {
         var access = access
         let targets = try access.targets(of: names, in: cluster, for: "probes")
-        return ProbePassage(try await access.shell(), nodes: targets, authorities: settings.ca)
+        return ProbeTunnels(try await access.shell(), nodes: targets, authorities: settings.ca)
     }
 
     /// Looks until it is cancelled.

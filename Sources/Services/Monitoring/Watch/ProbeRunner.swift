@@ -9,29 +9,29 @@ package import Support
 /// reaches to its last beat: one that dies leaves a gap and nothing else.
 package actor ProbeRunner {
     /// One probe, with what it has found and not written yet.
-    private struct Book {
+    private struct ProbeState {
         var settings: ProbeSettings
         var session: Int64?
-        var queue = ProbeQueue()
-        var fold: ProbeFold
-        var looks: ProbeLooks
+        var queue = ProbeResultQueue()
+        var fold: ProbeUpOrDownPeriodBuilder
+        var looks: ProbeResultCounts
     }
 
     /// Percentiles are kept of so long a time each.
     package static let page = Duration.seconds(300)
 
-    private let prober: any Prober
+    private let prober: any WorkloadProber
     private let log: any ProbeLog
-    private let time: any Timepiece
+    private let time: any WallClock
     private let beat: Duration
-    private var books: [Book]
+    private var books: [ProbeState]
 
     /// - Parameter probes: those that are not active are left out.
     package init(
         _ probes: [ProbeSettings],
-        prober: some Prober,
+        prober: some WorkloadProber,
         log: some ProbeLog,
-        time: some Timepiece,
+        time: some WallClock,
         beat: Duration = .seconds(5)
     ) {
         self.prober = prober
@@ -40,7 +40,11 @@ package actor ProbeRunner {
         self.beat = beat
         let now = time.now
         books = probes.filter(\.isActive).map {
-            Book(settings: $0, fold: ProbeFold(every: $0.interval), looks: ProbeLooks(start: now))
+            ProbeState(
+                settings: $0,
+                fold: ProbeUpOrDownPeriodBuilder(every: $0.interval),
+                looks: ProbeResultCounts(start: now)
+            )
         }
     }
 
@@ -105,7 +109,7 @@ package actor ProbeRunner {
             }
             let spans = books[index].fold.changes()
             let looks = books[index].looks
-            if now.since(looks.start) >= Self.page { books[index].looks = ProbeLooks(start: now) }
+            if now.since(looks.start) >= Self.page { books[index].looks = ProbeResultCounts(start: now) }
             try await log.extendProbe(session, with: spans, looks: looks, until: now)
         }
     }

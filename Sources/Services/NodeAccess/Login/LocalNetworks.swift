@@ -6,7 +6,7 @@ enum LocalNetworks {
     /// - Parameter network: such as `10.0.0.0/8`, or one address.
     /// - Returns: nil for what is no network.
     @Sendable static func contain(_ network: String) -> Bool? {
-        AddressRange(network).map { range in addresses().contains(where: range.contains) }
+        IPAddressRange(network).map { range in addresses().contains(where: range.contains) }
     }
 
     /// Those of all interfaces that are up, as `ssh` looks at them.

@@ -5,8 +5,8 @@ import SSH
 import Support
 
 /// What is checked on one machine before any node leaves service.
-package struct PreflightJob: Sendable {
-    package var target: NodeTarget
+package struct NodePreflightJob: Sendable {
+    package var target: NodeSSHTarget
     package var requires: PlaybookRequirements
     /// Nil where it is not asked.
     package var needed: String?
@@ -19,7 +19,7 @@ package struct PreflightJob: Sendable {
     package var keepsUploads: Bool
 
     package init(
-        target: NodeTarget,
+        target: NodeSSHTarget,
         requires: PlaybookRequirements,
         needed: String?,
         checks: [PlaybookStep],
@@ -39,8 +39,8 @@ extension SSHNodeShell {
     /// Checks a machine and changes nothing on it. A lost connection is a finding, not an error.
     ///
     /// - Throws: `CancellationError`.
-    package func preflight(_ job: PreflightJob) async throws -> PreflightResult {
-        var result = PreflightResult()
+    package func preflight(_ job: NodePreflightJob) async throws -> PlaybookPreflightResult {
+        var result = PlaybookPreflightResult()
         do {
             try await checkRequirements(of: job, &result)
             // On another system, or without its programs, every further check would only fail for the same cause.
@@ -56,13 +56,14 @@ extension SSHNodeShell {
         return result
     }
 
-    private func checkRequirements(of job: PreflightJob, _ result: inout PreflightResult) async throws {
+    private func checkRequirements(of job: NodePreflightJob, _ result: inout PlaybookPreflightResult) async throws {
         let scripts = (job.checks + job.steps).flatMap { $0.scripts.map(\.text) } + [job.needed].compactMap(\.self)
         let interpreters = Set(scripts.map { ScriptInterpreter(of: $0).program }).subtracting(["sh"]).sorted()
         let programs = job.requires.programs + interpreters.map { [$0] }
         if programs.isEmpty, job.requires.systems.isEmpty { return }
         let tests = programs.enumerated().map { index, names in
-            names.map { "command -v \(PlaybookScript.quoted($0)) >/dev/null || " }.joined() + "echo 'missing \(index)'"
+            names.map { "command -v \(RemoteScriptRenderer.quoted($0)) >/dev/null || " }.joined()
+                + "echo 'missing \(index)'"
         }
         let system = #"if [ -r /etc/os-release ]; then . /etc/os-release; fi; echo "system ${PRETTY_NAME-}""#
         let becomes = (job.checks + job.steps).contains(where: \.become)
@@ -80,18 +81,18 @@ extension SSHNodeShell {
         }
     }
 
-    private func askNeeded(_ job: PreflightJob, _ result: inout PreflightResult) async throws {
+    private func askNeeded(_ job: NodePreflightJob, _ result: inout PlaybookPreflightResult) async throws {
         guard let script = job.needed else { return }
         let answer = try await ask(needed: script, on: job.target, variables: job.rounds.first ?? [:], takesLock: false)
         result.isIdle = answer.outcome == .alreadyDone
         if answer.outcome == .failed { result.add(.neededFailed(answer.cause)) }
     }
 
-    private func runChecks(of job: PreflightJob, _ result: inout PreflightResult) async throws {
+    private func runChecks(of job: NodePreflightJob, _ result: inout PlaybookPreflightResult) async throws {
         // A run sends the files next, and stops by itself if one is missing.
         if job.checks.isEmpty, job.keepsUploads { return }
-        let view: UploadView?
-        do { view = try await makeUploadView(for: job) } catch let problem as UploadProblem {
+        let view: PreflightUploadSymlinkFolder?
+        do { view = try await makeUploadView(for: job) } catch let problem as UploadError {
             let text = redacted("a file of the playbook cannot be sent: \(problem)")
             return result.add(
                 .init(.problem, code: "upload", text, fix: "correct the file or its input, then plan again")
@@ -107,9 +108,9 @@ extension SSHNodeShell {
 
     private func run(
         _ check: PlaybookStep,
-        on node: NodeTarget,
+        on node: NodeSSHTarget,
         _ variables: [String: String],
-        _ result: inout PreflightResult
+        _ result: inout PlaybookPreflightResult
     ) async throws {
         let (end, tail) = try await executeWithoutLock(check, on: node, variables)
         let version = variables[PlaybookEnvironment.targetVersionName] ?? ""
@@ -127,34 +128,34 @@ extension SSHNodeShell {
                 .init(.unknown, code: check.name, text, fix: "find out why it does not end, then plan again")
             )
         }
-        if !hasObstacle { result.add(.init(.problem, code: check.name, text, fix: PreflightResult.defaultFix)) }
+        if !hasObstacle { result.add(.init(.problem, code: check.name, text, fix: PlaybookPreflightResult.defaultFix)) }
     }
 
     /// Runs one of Evenkeel's own scripts, which must succeed.
-    func output(of step: PlaybookStep, on node: NodeTarget) async throws -> String {
+    func output(of step: PlaybookStep, on node: NodeSSHTarget) async throws -> String {
         let (end, tail) = try await executeWithoutLock(step, on: node, [:])
         guard let failure = end.failure(limit: step.timeout) else { return tail.text }
-        throw Objection("\(step.name): \(failure): \(tail.text.split(whereSeparator: \.isNewline).last ?? "no output")")
+        throw UserError("\(step.name): \(failure): \(tail.text.split(whereSeparator: \.isNewline).last ?? "no output")")
     }
 
     private func executeWithoutLock(
         _ step: PlaybookStep,
-        on node: NodeTarget,
+        on node: NodeSSHTarget,
         _ variables: [String: String]
-    ) async throws -> (ScriptEnd, OutputTail) {
-        var work = StepWork(step: step, node: node, variables: variables, rebootTimeout: .zero)
+    ) async throws -> (RemoteScriptResult, ScriptOutputTail) {
+        var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: .zero)
         work.takesLock = false
-        let tail = OutputTail(secrets: options.allSecrets, limit: Self.maxCheckOutput)
+        let tail = ScriptOutputTail(secrets: options.allSecrets, limit: Self.maxCheckOutput)
         let end = try await executeAgainIfLost(step.run ?? "", work, tail)
         if case .lost(let error) = end { throw error }
         return (end, tail)
     }
 }
 
-extension PreflightResult.Finding {
+extension PlaybookPreflightResult.Finding {
     /// The playbook's `needed` has said neither yes nor no.
     package static func neededFailed(_ reason: String) -> Self {
         let text = "it is not known whether the node needs maintenance: \(reason)"
-        return Self(.unknown, code: "needed", text, fix: PreflightResult.defaultFix)
+        return Self(.unknown, code: "needed", text, fix: PlaybookPreflightResult.defaultFix)
     }
 }

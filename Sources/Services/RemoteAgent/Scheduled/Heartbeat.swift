@@ -2,12 +2,12 @@ package import ClusterModel
 import Config
 import Execution
 
-extension NoticeChannel {
+extension HookNotificationSender {
     /// Tells the hooks for `heartbeat` that a service runs. A heartbeat that cannot be delivered is not kept: a late one would
     /// say nothing.
     package func sendHeartbeat(of service: String, at now: Instant) async {
-        let event = HookSettings.Moment.heartbeat.rawValue
-        let notice = MaintenanceNotice(event: event, at: now, text: "\(service) is running")
+        let event = HookSettings.Trigger.heartbeat.rawValue
+        let notice = PendingHookNotification(event: event, at: now, text: "\(service) is running")
         for hook in hooks(for: event) { _ = await deliver(notice, to: hook) }
     }
 }

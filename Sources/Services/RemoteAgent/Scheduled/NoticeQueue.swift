@@ -1,12 +1,12 @@
 package import Execution
 
 /// Notices stay in a queue until every hook that listens has taken them.
-extension [MaintenanceNotice] {
+extension [PendingHookNotification] {
     /// The oldest notices are dropped beyond this, as the record must fit into a ConfigMap.
     private static var maxCount: Int { 100 }
 
     /// Writes the notice to the log, and queues it for the hooks that listen.
-    package mutating func post(_ notice: MaintenanceNotice, through channel: some NoticeChannel) {
+    package mutating func post(_ notice: PendingHookNotification, through channel: some HookNotificationSender) {
         channel.log(notice.text)
         var notice = notice
         notice.text = notice.text.shortened
@@ -16,7 +16,7 @@ extension [MaintenanceNotice] {
 
     /// Tries each hook until it fails once, so that it gets its notices in order. A notice for a hook that was removed or
     /// changed goes to the present ones.
-    package mutating func deliver(through channel: some NoticeChannel) async {
+    package mutating func deliver(through channel: some HookNotificationSender) async {
         var failed: Set<String> = []
         for index in indices {
             let present = channel.hooks(for: self[index].event)

@@ -10,14 +10,14 @@ package import Planning
 /// own node is away until that node is back.
 package struct PlanForecast: Hashable, Sendable {
     /// Of one workload, from the least to the most.
-    package struct Effect: Hashable, Sendable {
+    package struct WorkloadImpact: Hashable, Sendable {
         package var down = TimeEstimate(low: 0, high: 0)
         package var belowDesired = TimeEstimate(low: 0, high: 0)
         /// Pods that the plan moves.
         package var moves = 0
     }
 
-    package private(set) var effects: [WorkloadID: Effect] = [:]
+    package private(set) var effects: [WorkloadID: WorkloadImpact] = [:]
 
     package init(_ plan: Plan, on cluster: Cluster, _ estimates: DurationEstimates) {
         for wave in plan.waves {
@@ -28,7 +28,7 @@ package struct PlanForecast: Hashable, Sendable {
                 let wanted = cluster.workloads[workload]?.replicas ?? cluster.pods.count { $0.workload == workload }
                 let atOnce = Self.atOnce(moved.map(\.pod), of: workload, in: wave, cluster)
                 let waits = moved.filter { $0.move.to == $0.move.from }
-                var effect = effects[workload, default: Effect()]
+                var effect = effects[workload, default: WorkloadImpact()]
                 effect.moves += moved.count
                 effect.add(moved.count - waits.count, of: wanted, atOnce: atOnce, for: estimates.round)
                 for wait in waits {
@@ -49,7 +49,7 @@ package struct PlanForecast: Hashable, Sendable {
     }
 }
 
-extension PlanForecast.Effect {
+extension PlanForecast.WorkloadImpact {
     fileprivate mutating func add(_ count: Int, of wanted: Int, atOnce: Int, for time: TimeEstimate) {
         var left = count
         while left > 0 {
@@ -62,7 +62,7 @@ extension PlanForecast.Effect {
 }
 
 /// What a plan is expected to spend of the error budget of an objective.
-package struct ExpectedBudget: Hashable, Sendable, Codable {
+package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     package var objective: String
     /// What it stands for in this cluster, `NAMESPACE/NAME`.
     package var workloads: [String]
@@ -85,7 +85,7 @@ package struct ExpectedBudget: Hashable, Sendable, Codable {
         let matching = cluster.workloads.keys.filter { named.matches($0) && cluster.workloads[$0]?.replicas != nil }
             .sorted()
         if matching.isEmpty { return nil }
-        let effects = matching.map { forecast.effects[$0, default: PlanForecast.Effect()] }
+        let effects = matching.map { forecast.effects[$0, default: PlanForecast.WorkloadImpact()] }
         let exact = named.objective.window.seconds * (1 - named.objective.availability) * Double(matching.count)
         let allowed = (exact * 1000).rounded() / 1000
         objective = named.name
@@ -102,7 +102,7 @@ package struct ExpectedBudget: Hashable, Sendable, Codable {
     }
 
     /// A table for a terminal; empty without objectives.
-    package static func table(_ budgets: [ExpectedBudget]) -> TextTable {
+    package static func table(_ budgets: [ErrorBudgetForecast]) -> TextTable {
         // An objective for one workload names it already.
         let names = budgets.contains { $0.workloads.count > 1 } ? [TextTable.Column.left("DOWN WHILE MOVED")] : []
         var table = TextTable(
@@ -114,8 +114,9 @@ package struct ExpectedBudget: Hashable, Sendable, Codable {
         for budget in budgets {
             let share = budget.spentShare
             table.add([
-                .init(budget.objective), .init(FigureText.percent(budget.target)), .init(range(budget.secondsDown)),
-                .init(range(budget.secondsBelowDesired)), .init(FigureText.length(budget.secondsAllowed)),
+                .init(budget.objective), .init(ReportNumberFormatter.percent(budget.target)),
+                .init(range(budget.secondsDown)),
+                .init(range(budget.secondsBelowDesired)), .init(ReportNumberFormatter.length(budget.secondsAllowed)),
                 .init(
                     !budget.plannedCounts
                         ? "nothing: maintenance is excluded"
@@ -130,11 +131,11 @@ package struct ExpectedBudget: Hashable, Sendable, Codable {
 
     private static func range(_ time: TimeEstimate) -> String {
         if time.high == 0 { return "0 s" }
-        let (low, high) = (FigureText.length(time.low), FigureText.length(time.high))
+        let (low, high) = (ReportNumberFormatter.length(time.low), ReportNumberFormatter.length(time.high))
         return low == high ? low : "\(low) to \(high)"
     }
 
-    private static func percent(_ share: Double) -> String { "\(FigureText.ratio(share * 100)) %" }
+    private static func percent(_ share: Double) -> String { "\(ReportNumberFormatter.ratio(share * 100)) %" }
 
     private static func names(_ workloads: [String]) -> String {
         if workloads.isEmpty { return "none" }

@@ -7,24 +7,24 @@ import Rollout
 /// A long run is drawn in parts that fit a sheet of paper each.
 package struct GanttChart {
     private let run: PeriodReport.Run
-    private let page: PageContext
+    private let page: HTMLPageContext
 
     private static let rows = 600
     /// What an A4 page holds.
     private static let rowsInPart = 80
     private static let (label, right, top) = (210.0, 988.0, 26.0)
 
-    package init(run: PeriodReport.Run, page: PageContext) { (self.run, self.page) = (run, page) }
+    package init(run: PeriodReport.Run, page: HTMLPageContext) { (self.run, self.page) = (run, page) }
 
     /// Nothing where no node left service.
-    package var markup: Markup {
+    package var markup: HTMLMarkup {
         let moved = run.services.filter { !$0.spans.isEmpty }
         let shown = moved.sorted { ($0.wave, $0.spans[0].from, $0.node) < ($1.wave, $1.spans[0].from, $1.node) }
             .prefix(Self.rows)
         return Self.parts(of: Array(shown)).map(figure).joined + page.more(moved.count > shown.count)
     }
 
-    private static func parts(of services: [PeriodReport.Service]) -> [[PeriodReport.Service]] {
+    private static func parts(of services: [PeriodReport.NodeMaintenance]) -> [[PeriodReport.NodeMaintenance]] {
         let waves = Dictionary(grouping: services, by: \.wave).sorted { $0.key < $1.key }.map(\.value)
         return waves.reduce(into: []) { parts, wave in
             if let last = parts.last, last.count + wave.count <= rowsInPart {
@@ -37,7 +37,7 @@ package struct GanttChart {
     }
 
     /// One part, over its own time.
-    private func figure(_ services: [PeriodReport.Service]) -> Markup {
+    private func figure(_ services: [PeriodReport.NodeMaintenance]) -> HTMLMarkup {
         let numbers = services[0].wave...services[services.count - 1].wave
         let waves = run.waves.filter { numbers.contains($0.number) }
         let times = waves.flatMap { [$0.from, $0.to] } + services.flatMap(\.spans).flatMap { [$0.from, $0.to] }
@@ -63,8 +63,8 @@ package struct GanttChart {
             """
     }
 
-    private func bands(_ waves: [PeriodReport.Wave], _ axis: TimeAxis, _ bottom: Double) -> Markup {
-        waves.enumerated().map { index, wave -> Markup in
+    private func bands(_ waves: [PeriodReport.Wave], _ axis: TimeAxis, _ bottom: Double) -> HTMLMarkup {
+        waves.enumerated().map { index, wave -> HTMLMarkup in
             guard index % 2 == 0, let from = Instant(text: wave.from), let to = Instant(text: wave.to) else {
                 return ""
             }
@@ -74,8 +74,13 @@ package struct GanttChart {
         }.joined
     }
 
-    private func row(_ service: PeriodReport.Service, y: Double, _ height: Double, _ axis: TimeAxis) -> Markup {
-        let bars = service.spans.map { span -> Markup in
+    private func row(
+        _ service: PeriodReport.NodeMaintenance,
+        y: Double,
+        _ height: Double,
+        _ axis: TimeAxis
+    ) -> HTMLMarkup {
+        let bars = service.spans.map { span -> HTMLMarkup in
             guard let from = Instant(text: span.from), let to = Instant(text: span.to) else { return "" }
             let width = max(1.5, axis.x(to) - axis.x(from))
             let title = "\(service.node): \(page.say(span.part.rawValue)), \(page.length(to.since(from).seconds))"
@@ -88,9 +93,9 @@ package struct GanttChart {
         return "<text class=\"ink end\" x=\"\(Self.label - 10)\" y=\"\(y + height / 2 + 4)\">\(name)</text>\(bars)"
     }
 
-    private var legend: Markup {
+    private var legend: HTMLMarkup {
         page.legend(
-            PeriodReport.Span.Part.allCases.map {
+            PeriodReport.PhaseSpan.MaintenancePhase.allCases.map {
                 ("<rect class=\"\($0.rawValue)\" width=\"18\" height=\"10\" rx=\"2\"/>", $0.rawValue)
             }
         )

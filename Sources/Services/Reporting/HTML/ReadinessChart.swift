@@ -6,11 +6,11 @@ struct ReadinessChart {
     let workload: PeriodReport.Workload
     /// Where its figures stand in the JSON.
     let path: String
-    let page: PageContext
+    let page: HTMLPageContext
 
     private static let (left, right, top, bottom) = (46.0, 990.0, 10.0, 130.0)
 
-    var markup: Markup {
+    var markup: HTMLMarkup {
         let all = workload.pieces(until: page.window.end)
         guard let interval = trouble(all) else { return "" }
         let shown = all.compactMap { $0.cut(to: interval) }
@@ -37,9 +37,9 @@ struct ReadinessChart {
             """
     }
 
-    private var summary: Markup {
+    private var summary: HTMLMarkup {
         let figures = workload.figures
-        let text: Markup = """
+        let text: HTMLMarkup = """
             \(page.say("Down")) \(page.length(figures.secondsDown, at: path + ".secondsDown")) · \
             \(page.say("Below budget")) \(page.length(figures.secondsBelowBudget, at: path + ".secondsBelowBudget"))
             """
@@ -48,7 +48,7 @@ struct ReadinessChart {
     }
 
     /// From shortly before the first trouble to shortly after the last.
-    private func trouble(_ pieces: [ReadinessPiece]) -> Interval? {
+    private func trouble(_ pieces: [ReadinessSegment]) -> Interval? {
         let bad = pieces.filter(\.isTrouble)
         guard let first = bad.first?.interval.start, let last = bad.last?.interval.end else { return nil }
         let margin = max(.seconds(15), last.since(first) / 8)
@@ -59,8 +59,8 @@ struct ReadinessChart {
         Self.bottom - Double(count) / Double(most) * (Self.bottom - Self.top)
     }
 
-    private func scale(_ most: Int) -> Markup {
-        [0, most].map { count -> Markup in
+    private func scale(_ most: Int) -> HTMLMarkup {
+        [0, most].map { count -> HTMLMarkup in
             """
             <line class="axis" x1="\(Self.left)" y1="\(y(count, most))" x2="\(Self.right)" y2="\(y(count, most))"/>\
             <text class="end" x="\(Self.left - 6)" y="\(y(count, most) + 4)">\(count)</text>
@@ -69,7 +69,7 @@ struct ReadinessChart {
     }
 
     /// Grey where nobody looked, red where it was down, and as high as healthy pods elsewhere.
-    private func block(_ piece: ReadinessPiece, _ axis: TimeAxis, _ most: Int) -> Markup {
+    private func block(_ piece: ReadinessSegment, _ axis: TimeAxis, _ most: Int) -> HTMLMarkup {
         let x = axis.x(piece.interval.start)
         let width = max(piece.isTrouble ? 3 : 1, axis.x(piece.interval.end) - x)
         let top = piece.isDown ? Self.top : piece.healthy.map { y($0, most) } ?? Self.top
@@ -87,7 +87,7 @@ struct ReadinessChart {
     }
 
     /// Steps; parted where there is no number.
-    private func line(_ values: [(Interval, Int?)], _ style: String, _ axis: TimeAxis, _ most: Int) -> Markup {
+    private func line(_ values: [(Interval, Int?)], _ style: String, _ axis: TimeAxis, _ most: Int) -> HTMLMarkup {
         var path = ""
         var drawing = false
         for (interval, value) in values {
@@ -96,15 +96,15 @@ struct ReadinessChart {
                 continue
             }
             let (from, to, height) = (axis.x(interval.start), axis.x(interval.end), y(value, most))
-            let point: Markup = "\(from) \(height)"
-            let end: Markup = "\(to)"
+            let point: HTMLMarkup = "\(from) \(height)"
+            let end: HTMLMarkup = "\(to)"
             path += "\(drawing ? "L" : "M")\(point.text)H\(end.text)"
             drawing = true
         }
         return path.isEmpty ? "" : "<path class=\"\(style)\" d=\"\(path)\"/>"
     }
 
-    static func legend(_ page: PageContext) -> Markup {
+    static func legend(_ page: HTMLPageContext) -> HTMLMarkup {
         page.legend(
             [("healthy", "Healthy pods"), ("keep", "Budget")].map { ("<path class=\"\($0.0)\" d=\"M0 5H18\"/>", $0.1) }
                 + [("down", "Down"), ("below", "Below budget"), ("gap", "Unobserved")].map {

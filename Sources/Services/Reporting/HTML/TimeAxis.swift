@@ -6,7 +6,7 @@ struct TimeAxis {
     let interval: Interval
     let left: Double
     let right: Double
-    let local: LocalTime
+    let local: LocalTimeFormatter
 
     private static let steps: [Int64] = [
         1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800,
@@ -20,8 +20,8 @@ struct TimeAxis {
     }
 
     /// The grid's lines with their labels underneath, from `top` to `bottom`.
-    func grid(top: Double, bottom: Double) -> Markup {
-        ticks.map { tick -> Markup in
+    func grid(top: Double, bottom: Double) -> HTMLMarkup {
+        ticks.map { tick -> HTMLMarkup in
             let x = x(tick)
             return """
                 <line class="grid" x1="\(x)" y1="\(top)" x2="\(x)" y2="\(bottom)"/>\

@@ -3,11 +3,11 @@
 /// A phrase is found by its English text, in which `…` stands for anything: names, numbers, or another phrase.
 package enum KoreanPhrases {
     /// - Returns: nil where no phrase is like the text.
-    package static func translation(of text: String) -> String? { Korean.words[text] ?? phrase(of: text) }
+    package static func translation(of text: String) -> String? { KoreanPageTexts.words[text] ?? phrase(of: text) }
 
     /// A part of a phrase may be a name that a page has a word for: only phrases and lengths of time are looked up.
     private static func phrase(of text: String) -> String? {
-        if let length = Korean.length(text) { return length }
+        if let length = KoreanPageTexts.length(text) { return length }
         for phrase in phrases {
             guard let parts = phrase.parts(of: text) else { continue }
             var result = phrase.korean

@@ -2,14 +2,14 @@ package import Availability
 import ClusterModel
 
 /// How much of a time somebody has to have looked, before a figure speaks for all of it.
-package enum Coverage {
+package enum MonitoringCoverageThreshold {
     /// - Parameter share: of the time, from 0 to 1; nil where nothing was there to be seen.
     package static func isEnough(_ share: Double?) -> Bool { share ?? 0 >= 0.9 }
 }
 
 extension PeriodReport {
     /// The measures of one thing, or of many together.
-    package struct Figures: Hashable, Sendable, Codable {
+    package struct AvailabilityStatistics: Hashable, Sendable, Codable {
         package var secondsObserved: Double
         /// Observed time as a part of the period, without what came before the thing was there.
         package var coverage: Double?
@@ -30,7 +30,7 @@ extension PeriodReport {
         package var mtbf: Double?
         package var mttd: Double?
 
-        package init(_ tally: Tally) {
+        package init(_ tally: AvailabilityTotals) {
             secondsObserved = tally.observed.seconds
             coverage = tally.coverage
             secondsUnobserved = tally.unobserved.seconds
@@ -53,7 +53,7 @@ extension PeriodReport {
 
         package var feltSomething: Bool { secondsDown > 0 || secondsBelowBudget > 0 }
         /// Enough of the time was observed to speak of the availability in the whole of it.
-        var isKnown: Bool { availability != nil && Coverage.isEnough(coverage) }
+        var isKnown: Bool { availability != nil && MonitoringCoverageThreshold.isEnough(coverage) }
     }
 
     /// A promise of availability, and how it was kept.
@@ -71,21 +71,21 @@ extension PeriodReport {
         package var plannedCounts: Bool
         /// Over what was judged, as the contract counts; absent where nothing was observed.
         package var availability: Double?
-        package var counted: Budget
+        package var counted: ErrorBudgetUsage
         /// The same with planned downtime in it, and without.
-        package var withPlanned: Budget
-        package var withoutPlanned: Budget
+        package var withPlanned: ErrorBudgetUsage
+        package var withoutPlanned: ErrorBudgetUsage
         package var secondsUnobserved: Double
         /// Observed time as a part of what was judged; absent where nothing was there.
         package var coverage: Double?
         package var burnRates: [BurnRate]
         /// How the budget went, outage by outage.
-        package var spending: [Spending]
+        package var spending: [OutageErrorBudgetCost]
         /// Absent where too little was observed to tell.
         package var kept: Bool?
     }
 
-    package struct Budget: Hashable, Sendable, Codable {
+    package struct ErrorBudgetUsage: Hashable, Sendable, Codable {
         package var availability: Double?
         package var secondsAllowed: Double
         package var secondsSpent: Double
@@ -94,7 +94,7 @@ extension PeriodReport {
     }
 
     /// An outage that spent budget, and what was spent in all by its end.
-    package struct Spending: Hashable, Sendable, Codable {
+    package struct OutageErrorBudgetCost: Hashable, Sendable, Codable {
         package var from: String
         package var to: String
         package var secondsSpent: Double

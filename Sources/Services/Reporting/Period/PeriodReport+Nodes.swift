@@ -10,7 +10,7 @@ extension PeriodReport {
         package var services: Int
         package var failed: Int
         /// Of the node itself: down is not Ready.
-        package var figures: Figures
+        package var figures: AvailabilityStatistics
         package var outages: [Outage]
     }
 
@@ -18,11 +18,11 @@ extension PeriodReport {
         package var zone: String
         package var nodes: Int
         package var secondsOutOfService: Double
-        package var figures: Figures
+        package var figures: AvailabilityStatistics
     }
 }
 
-extension Ledger {
+extension AvailabilityHistory {
     /// Nil for one that was neither out of service in the window nor there.
     func node(_ name: String, in window: Interval) -> PeriodReport.Node? {
         let absences = absences(of: name)
@@ -40,14 +40,14 @@ extension Ledger {
             secondsOutOfService: away.duration.seconds,
             services: begun.count,
             failed: begun.count(where: \.failed),
-            figures: PeriodReport.Figures(tally(ofNode: name, in: window)),
+            figures: PeriodReport.AvailabilityStatistics(tally(ofNode: name, in: window)),
             outages: nodes[name].map { PeriodReport.outages(of: $0, in: window, maintenance(ofNode: name)) } ?? []
         )
     }
 
     /// What the node went through in the window while it was there.
-    func tally(ofNode name: String, in window: Interval) -> Tally {
-        Tally(
+    func tally(ofNode name: String, in window: Interval) -> AvailabilityTotals {
+        AvailabilityTotals(
             own: nodes[name],
             window: nodes[name]?.presence(in: window, looks: looks) ?? window,
             maintenance: maintenance(ofNode: name),
@@ -56,7 +56,7 @@ extension Ledger {
     }
 
     private func maintenance(ofNode name: String) -> [Interval] {
-        absences(of: name).map { $0.work.longer(by: Disturbances.slack) }
+        absences(of: name).map { $0.work.longer(by: VoluntaryDisruptions.slack) }
     }
 
     func zones(of nodes: [PeriodReport.Node], in window: Interval) -> [PeriodReport.Zone] {
@@ -68,12 +68,12 @@ extension Ledger {
     private func zone(named name: String, _ nodes: [PeriodReport.Node], in window: Interval) -> PeriodReport.Zone {
         // In whole milliseconds, so that no rounding adds up.
         let out = nodes.reduce(0.0) { $0 + ($1.secondsOutOfService * 1000).rounded() } / 1000
-        let tally = nodes.reduce(Tally()) { $0 + self.tally(ofNode: $1.node, in: window) }
+        let tally = nodes.reduce(AvailabilityTotals()) { $0 + self.tally(ofNode: $1.node, in: window) }
         return PeriodReport.Zone(
             zone: name,
             nodes: nodes.count,
             secondsOutOfService: out,
-            figures: PeriodReport.Figures(tally)
+            figures: PeriodReport.AvailabilityStatistics(tally)
         )
     }
 }

@@ -14,17 +14,17 @@ extension PeriodReport {
         /// Between two looks.
         package var secondsInterval: Double
         /// From the first failed look to the first good one after it.
-        package var figures: Figures
+        package var figures: AvailabilityStatistics
         /// From the last good look before to the first good one after: no outage can have been longer.
         package var secondsDownAtMost: Double
         /// The same workload's downtime by its ready pods, where those were counted.
         package var secondsDownByReadiness: Double?
         package var outages: [Outage]
         /// Absent where looks are not counted.
-        package var looks: Looks?
+        package var looks: ProbeAttemptCounts?
     }
 
-    package struct Looks: Hashable, Sendable, Codable {
+    package struct ProbeAttemptCounts: Hashable, Sendable, Codable {
         package var good: Int
         package var failed: Int
         /// That went wrong on our side.
@@ -44,7 +44,7 @@ extension PeriodReport {
 
 extension PeriodReport.Probe {
     /// - Parameter ready: by the same workload's ready pods.
-    init(_ record: ProbeRecord, in window: Interval, maintenance: [Interval], ready: Tally?) {
+    init(_ record: ProbeRecord, in window: Interval, maintenance: [Interval], ready: AvailabilityTotals?) {
         // It notices the end of an outage with its next look.
         let maintenance = maintenance.map { $0.longer(by: record.id.interval) }
         self.init(
@@ -52,17 +52,19 @@ extension PeriodReport.Probe {
             name: record.id.name,
             source: record.id.source,
             secondsInterval: record.id.interval.seconds,
-            figures: PeriodReport.Figures(Tally(own: record.timeline, window: window, maintenance: maintenance)),
+            figures: PeriodReport.AvailabilityStatistics(
+                AvailabilityTotals(own: record.timeline, window: window, maintenance: maintenance)
+            ),
             secondsDownAtMost: record.longestDown(record.timeline.outages(in: window)).seconds,
             secondsDownByReadiness: ready?.down.seconds,
             outages: PeriodReport.outages(of: record.timeline, in: window, maintenance),
-            looks: record.looks.map(PeriodReport.Looks.init)
+            looks: record.looks.map(PeriodReport.ProbeAttemptCounts.init)
         )
     }
 }
 
-extension PeriodReport.Looks {
-    init(_ looks: ProbeLooks) {
+extension PeriodReport.ProbeAttemptCounts {
+    init(_ looks: ProbeResultCounts) {
         good = looks.good
         failed = looks.failed
         missed = looks.missed
@@ -102,8 +104,8 @@ extension PeriodReport {
     }
 }
 
-extension Ledger {
-    func probes(in window: Interval, about focus: ReportFocus) -> [PeriodReport.Probe] {
+extension AvailabilityHistory {
+    func probes(in window: Interval, about focus: ReportScope) -> [PeriodReport.Probe] {
         probes.compactMap { record in
             let id = knownWorkloads.first { "\($0.namespace)/\($0.name)" == record.id.workload && workloads[$0] != nil }
             guard record.timeline.steps.contains(where: { $0.at < window.end }), focus.includes(record.id.workload)
@@ -117,7 +119,7 @@ extension Ledger {
     }
 }
 
-extension ReportFocus {
+extension ReportScope {
     /// - Parameter workload: `NAMESPACE/NAME`; a probe does not know the kind.
     fileprivate func includes(_ workload: String) -> Bool {
         switch self {

@@ -14,20 +14,20 @@ extension PeriodReport {
         package var startedAt: String
         /// Absent while the run goes on.
         package var endedAt: String?
-        package var state: Report.Run.State
+        package var state: SingleRunReport.Run.State
         package var reason: String?
         package var seconds: Double
         package var nodes: Int
         package var returned: Int
         package var failed: Int
         /// Nodes that the campaign was about and that were not served.
-        package var leftOut: [LeftOut]
+        package var leftOut: [SkippedNodeEntry]
         /// Every node that turned NotReady during the run; absent if none did.
         package var nodesNotReady: [NotReadyPeriod]?
         /// Nodes that are back in service although no pod has started on them; absent if there is none.
         package var nodesUnproven: [String]?
         /// What playbook steps wrote for the report; absent if they wrote nothing.
-        package var notices: [StepNotice]?
+        package var notices: [ScriptReportMessage]?
         package var evictions: Int
         package var refusals: Int
         /// Attempts at steps beyond each one's first.
@@ -38,7 +38,7 @@ extension PeriodReport {
         /// Evictions for each pod that the plan moves; absent before the run has finished.
         package var movesPerPod: Double?
         package var waves: [Wave]
-        package var services: [Service]
+        package var services: [NodeMaintenance]
     }
 
     package struct Wave: Hashable, Sendable, Codable {
@@ -49,7 +49,7 @@ extension PeriodReport {
     }
 
     /// A node's way out of service and back.
-    package struct Service: Hashable, Sendable, Codable {
+    package struct NodeMaintenance: Hashable, Sendable, Codable {
         package var node: String
         package var wave: Int
         package var state: NodePhase
@@ -62,21 +62,21 @@ extension PeriodReport {
         package var `return`: Double
         package var recovery: Double
         package var evictions: Int
-        package var spans: [Span]
+        package var spans: [PhaseSpan]
     }
 
-    package struct Span: Hashable, Sendable, Codable {
-        package enum Part: String, Hashable, Sendable, Codable, CaseIterable {
+    package struct PhaseSpan: Hashable, Sendable, Codable {
+        package enum MaintenancePhase: String, Hashable, Sendable, Codable, CaseIterable {
             case drain, service, reboot, verify, `return`, recovery
         }
 
-        package var part: Part
+        package var part: MaintenancePhase
         package var from: String
         package var to: String
     }
 
     /// A playbook's step over all nodes and runs of the period.
-    package struct Step: Hashable, Sendable, Codable {
+    package struct StepStatistics: Hashable, Sendable, Codable {
         package var name: String
         package var count: Int
         package var failed: Int
@@ -87,16 +87,16 @@ extension PeriodReport {
     }
 }
 
-extension RunAccount {
+extension AnalyzedRun {
     /// - Parameter stories: of the nodes that the report is about.
     func summary(
-        _ stories: [NodeStory],
-        about focus: ReportFocus,
-        _ owners: PodOwners
+        _ stories: [NodeTimeline],
+        about focus: ReportScope,
+        _ owners: PodOwnerResolver
     ) -> PeriodReport.Run {
         let moves = events.filter { focus.includes($0.event, owners) }
-        let evicted = Report.evictions(moves)
-        let notices = StepNotice.all(in: events.filter { $0.event.node.map(focus.includes(node:)) ?? false })
+        let evicted = SingleRunReport.evictions(moves)
+        let notices = ScriptReportMessage.all(in: events.filter { $0.event.node.map(focus.includes(node:)) ?? false })
         return PeriodReport.Run(
             id: run.id,
             purpose: isDrain
@@ -111,7 +111,7 @@ extension RunAccount {
             nodes: stories.count,
             returned: stories.count { $0.state == .returned || $0.state == .recovered },
             failed: stories.count { $0.state == .failed },
-            leftOut: LeftOut.all(of: plan, events).filter { focus.includes(node: $0.node) },
+            leftOut: SkippedNodeEntry.all(of: plan, events).filter { focus.includes(node: $0.node) },
             nodesNotReady: nodesNotReady(about: focus),
             nodesUnproven: stories.unprovenNodes,
             notices: notices.isEmpty ? nil : notices,
@@ -119,14 +119,15 @@ extension RunAccount {
             refusals: moves.count { if case .evictionRefused = $0.event { true } else { false } },
             retries: stories.flatMap(\.stepTimes).reduce(0) { $0 + max(0, $1.report.attempts - 1) },
             secondsWaiting: waiting.seconds,
-            nodeMeanTimeOut: MeanTimes.mean(stories.filter(\.wasOut).map(\.outOfService))?.seconds,
-            movesPerPod: window.state == .finished && focus.isEverything ? Report.movesPerPod(plan, evicted) : nil,
+            nodeMeanTimeOut: OutageMeanTimes.mean(stories.filter(\.wasOut).map(\.outOfService))?.seconds,
+            movesPerPod: window.state == .finished && focus.isEverything
+                ? SingleRunReport.movesPerPod(plan, evicted) : nil,
             waves: waves,
             services: stories.map(\.service)
         )
     }
 
-    func nodesNotReady(about focus: ReportFocus) -> [NotReadyPeriod]? {
+    func nodesNotReady(about focus: ReportScope) -> [NotReadyPeriod]? {
         let periods = NotReadyPeriod.all(in: events, until: window.interval.end)
             .filter { focus.includes(node: $0.node) }
         return periods.isEmpty ? nil : periods
@@ -181,10 +182,10 @@ extension RunAccount {
     }
 }
 
-extension NodeStory {
-    fileprivate var service: PeriodReport.Service {
+extension NodeTimeline {
+    fileprivate var service: PeriodReport.NodeMaintenance {
         let node = summary
-        return PeriodReport.Service(
+        return PeriodReport.NodeMaintenance(
             node: name,
             wave: wave,
             state: state,
@@ -197,7 +198,7 @@ extension NodeStory {
             recovery: node.recovery,
             evictions: node.evictions,
             spans: spans.map {
-                PeriodReport.Span(
+                PeriodReport.PhaseSpan(
                     part: $0.part,
                     from: $0.interval.start.description,
                     to: $0.interval.end.description
@@ -207,7 +208,7 @@ extension NodeStory {
     }
 }
 
-extension Campaign.Purpose {
+extension PlanRequest.PlanKind {
     fileprivate var words: String {
         switch self {
         case .upgrade(let version): "upgrade to \(version)"

@@ -7,10 +7,10 @@ extension PeriodReport {
         package var workload: String
         package var kind: String
         package var budgets: [String]
-        package var figures: Figures
+        package var figures: AvailabilityStatistics
         package var outages: [Outage]
         /// Of a workload that felt something.
-        package var readiness: [Readiness]?
+        package var readiness: [ReadinessSample]?
         /// True where there were too many steps, so that short ones are joined to the worst of them; else absent.
         package var readinessJoined: Bool?
     }
@@ -25,19 +25,19 @@ extension PeriodReport {
         /// It was seen to end, be it after the period.
         package var over: Bool
         /// The work that moved a pod of the workload as the outage began; absent where there was none.
-        package var cause: Cause?
+        package var cause: OutageCause?
         /// Nodes that were not Ready any more as it began; absent where there was none, or Evenkeel was the cause.
         package var nodesNotReady: [String]?
     }
 
     /// A run, or a drain by hand, and the node that the pod had to leave.
-    package struct Cause: Hashable, Sendable, Codable {
+    package struct OutageCause: Hashable, Sendable, Codable {
         package var run: String
         package var node: String
     }
 
     /// What held from a moment on.
-    package struct Readiness: Hashable, Sendable, Codable {
+    package struct ReadinessSample: Hashable, Sendable, Codable {
         package var at: String
         /// Absent where nobody looked.
         package var healthy: Int?
@@ -51,12 +51,12 @@ extension PeriodReport {
     }
 }
 
-extension Ledger {
+extension AvailabilityHistory {
     /// Steps of a readiness timeline beyond which a report joins short ones.
     static let readinessLimit = 2000
 
-    func workload(_ id: WorkloadID, _ tally: Tally, in window: Interval) -> PeriodReport.Workload {
-        let figures = PeriodReport.Figures(tally)
+    func workload(_ id: WorkloadID, _ tally: AvailabilityTotals, in window: Interval) -> PeriodReport.Workload {
+        let figures = PeriodReport.AvailabilityStatistics(tally)
         let steps = figures.feltSomething ? readiness(of: id, in: window) : []
         return PeriodReport.Workload(
             workload: "\(id.namespace)/\(id.name)",
@@ -80,7 +80,7 @@ extension Ledger {
         return outage
     }
 
-    private typealias ReadinessStep = (at: Instant, state: PeriodReport.Readiness)
+    private typealias ReadinessStep = (at: Instant, state: PeriodReport.ReadinessSample)
 
     private func readiness(of id: WorkloadID, in window: Interval) -> [ReadinessStep] {
         let own = workloads[id]
@@ -91,7 +91,7 @@ extension Ledger {
             let step = own?.step(at: at)
             let guarding = kept.compactMap { $0.step(at: at) }.filter(\.observed)
             let seen = step.flatMap { $0.observed ? $0 : nil }
-            let state = PeriodReport.Readiness(
+            let state = PeriodReport.ReadinessSample(
                 at: at.description,
                 healthy: seen?.healthy,
                 wanted: seen?.wanted,
@@ -104,10 +104,10 @@ extension Ledger {
 
     /// Of too many steps, short ones that follow each other become one, which is as bad as the worst of them. A long one
     /// stays as it is.
-    private static func joined(_ steps: [ReadinessStep], until end: Instant) -> [PeriodReport.Readiness] {
+    private static func joined(_ steps: [ReadinessStep], until end: Instant) -> [PeriodReport.ReadinessSample] {
         guard steps.count > readinessLimit, let start = steps.first?.at else { return steps.map(\.state) }
         let short = end.since(start) / (readinessLimit / 2)
-        var joined: [(length: Duration, state: PeriodReport.Readiness)] = []
+        var joined: [(length: Duration, state: PeriodReport.ReadinessSample)] = []
         for (index, step) in steps.enumerated() {
             let length = (index + 1 < steps.count ? steps[index + 1].at : end).since(step.at)
             guard length < short, let last = joined.last, last.length < short else {
@@ -123,7 +123,7 @@ extension Ledger {
     }
 }
 
-extension PeriodReport.Readiness {
+extension PeriodReport.ReadinessSample {
     /// Down, below a budget, not seen, then by healthy pods.
     fileprivate func isWorse(than other: Self) -> Bool {
         (rank, healthy ?? 0) < (other.rank, other.healthy ?? 0)

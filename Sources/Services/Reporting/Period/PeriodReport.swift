@@ -11,9 +11,9 @@ package struct PeriodReport: Hashable, Sendable, Codable {
     package var contract: String?
     package var period: Period
     /// Over all workloads, or of the node that the report is about.
-    package var totals: Figures
-    package var changes: Changes
-    package var observation: Observation
+    package var totals: AvailabilityStatistics
+    package var changes: MaintenanceCounts
+    package var observation: MonitoringCoverage
     /// Runs that were begun and are not in the record any more: somebody has removed them. Absent where there is none.
     package var missingRuns: Int?
     /// The cluster's API as those saw it who ran and watched; absent where nobody looked.
@@ -30,14 +30,14 @@ package struct PeriodReport: Hashable, Sendable, Codable {
     /// The earliest first.
     package var runs: [Run]
     /// By name.
-    package var steps: [Step]
+    package var steps: [StepStatistics]
     /// The time before of the same length, or the month before, for comparison; absent where nobody looked then.
-    package var before: Before?
+    package var before: PreviousPeriod?
 
-    package struct Before: Hashable, Sendable, Codable {
+    package struct PreviousPeriod: Hashable, Sendable, Codable {
         package var period: Period
-        package var totals: Figures
-        package var changes: Changes
+        package var totals: AvailabilityStatistics
+        package var changes: MaintenanceCounts
     }
 
     package struct Period: Hashable, Sendable, Codable {
@@ -49,7 +49,7 @@ package struct PeriodReport: Hashable, Sendable, Codable {
     }
 
     /// How often something was changed, and how often that failed.
-    package struct Changes: Hashable, Sendable, Codable {
+    package struct MaintenanceCounts: Hashable, Sendable, Codable {
         /// Times that a run took a node out of service.
         package var services: Int
         /// Of these, those in which the node failed.
@@ -58,13 +58,13 @@ package struct PeriodReport: Hashable, Sendable, Codable {
     }
 
     /// When anybody looked, in runs or between them.
-    package struct Observation: Hashable, Sendable, Codable {
+    package struct MonitoringCoverage: Hashable, Sendable, Codable {
         package var secondsObserved: Double
         package var secondsUnobserved: Double
-        package var gaps: [Gap]
+        package var gaps: [MonitoringGap]
     }
 
-    package struct Gap: Hashable, Sendable, Codable {
+    package struct MonitoringGap: Hashable, Sendable, Codable {
         package var from: String
         package var to: String
     }

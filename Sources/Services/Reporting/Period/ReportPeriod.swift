@@ -72,7 +72,7 @@ package struct ReportPeriod: Hashable, Sendable {
 }
 
 /// Moments as people in a zone read them.
-package struct LocalTime: Sendable {
+package struct LocalTimeFormatter: Sendable {
     package var zone: TimeZone
 
     package init(_ zone: TimeZone) {
@@ -97,7 +97,7 @@ package struct LocalTime: Sendable {
     }
 }
 
-extension LocalTime {
+extension LocalTimeFormatter {
     /// How far the zone's clock is ahead of UTC, in milliseconds.
     func offset(at instant: Instant) -> Int64 {
         Int64(zone.secondsFromGMT(for: Date(timeIntervalSince1970: Double(instant.milliseconds) / 1000))) * 1000

@@ -4,8 +4,8 @@ import Support
 package enum TerminalText {
     /// The text on one line and without control characters, which a terminal would obey.
     package static func plain(_ text: String) -> String {
-        guard text.unicodeScalars.contains(where: VisibleText.isControl) else { return text }
-        return String(String.UnicodeScalarView(text.unicodeScalars.map { VisibleText.isControl($0) ? " " : $0 }))
+        guard text.unicodeScalars.contains(where: TerminalSafeText.isControl) else { return text }
+        return String(String.UnicodeScalarView(text.unicodeScalars.map { TerminalSafeText.isControl($0) ? " " : $0 }))
     }
 
     /// How many columns the text takes: none for marks, two for East Asian wide characters and emoji.

@@ -75,7 +75,7 @@ package struct DemoFolder: Sendable {
 
     /// The demo keeps its promise or fails: every node serviced, no budget broken.
     package func judge() throws {
-        struct Outcome: Decodable {
+        struct ReportExcerpt: Decodable {
             struct Totals: Decodable {
                 var nodes: Int
                 var returned: Int
@@ -84,9 +84,9 @@ package struct DemoFolder: Sendable {
             var totals: Totals
         }
         let data = try Data(contentsOf: URL(fileURLWithPath: path("report.json")))
-        let totals = try JSONDecoder().decode(Outcome.self, from: data).totals
+        let totals = try JSONDecoder().decode(ReportExcerpt.self, from: data).totals
         guard totals.returned == totals.nodes, totals.nodes == 12, totals.secondsBelowBudget == 0 else {
-            throw DemoFailure(
+            throw DemoError(
                 "the demo did not keep its promise: \(totals.returned) of \(totals.nodes) nodes back, "
                     + "\(totals.secondsBelowBudget) s below a budget"
             )
@@ -95,7 +95,7 @@ package struct DemoFolder: Sendable {
 }
 
 /// Why the demo cannot go on, in one line.
-struct DemoFailure: Error, CustomStringConvertible {
+struct DemoError: Error, CustomStringConvertible {
     let description: String
 
     init(_ description: String) { self.description = description }

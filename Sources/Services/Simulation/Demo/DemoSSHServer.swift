@@ -10,16 +10,16 @@ package struct DemoSSHServer: Sendable {
     package static func prepare(in folder: DemoFolder, addresses: [String]) async throws -> DemoSSHServer {
         guard
             let program = ["/usr/sbin/sshd", "/usr/local/sbin/sshd"].first(where: FileManager.default.isExecutableFile)
-        else { throw DemoFailure("there is no sshd here: install the package openssh-server") }
+        else { throw DemoError("there is no sshd here: install the package openssh-server") }
         for key in ["host_key", "client_key"] {
             let arguments = ["-q", "-t", "ed25519", "-N", "", "-C", "demo", "-f", folder.path(key)]
-            try await Subprogram.run("ssh-keygen", arguments)
+            try await DemoSubprocess.run("ssh-keygen", arguments)
         }
         if geteuid() == 0 {
             try FileManager.default.createDirectory(atPath: "/run/sshd", withIntermediateDirectories: true)
         }
         let port = try freePort()
-        let session = try MachineIdentity.forcedCommand(for: addresses, in: folder.root)
+        let session = try FakeMachineIdentity.forcedCommand(for: addresses, in: folder.root)
         try folder.write(configuration(folder, addresses, port, session), to: "sshd_config")
         try folder.write(try knownHosts(folder, addresses, port), to: "known_hosts")
         return DemoSSHServer(port: port, program: program, folder: folder)
@@ -28,7 +28,7 @@ package struct DemoSSHServer: Sendable {
     /// Serves until cancelled.
     package func run() async throws {
         let arguments = ["-D", "-f", folder.path("sshd_config"), "-E", folder.path("sshd.log")]
-        try await Subprogram.run(program, arguments)
+        try await DemoSubprocess.run(program, arguments)
     }
 
     private static func configuration(
@@ -76,7 +76,7 @@ package struct DemoSSHServer: Sendable {
                 bind(socket, generic, length) == 0 ? getsockname(socket, generic, &length) : -1
             }
         }
-        guard status == 0 else { throw DemoFailure("no port is free on 127.0.0.1") }
+        guard status == 0 else { throw DemoError("no port is free on 127.0.0.1") }
         return Int(UInt16(bigEndian: address.sin_port))
     }
 }

@@ -11,7 +11,7 @@ import Testing
 @Suite(.served, .counted, .timeLimit(.minutes(10))) enum Contract {}
 
 /// Serves while the suite runs.
-struct ServedSuite: SuiteTrait, TestScoping {
+struct APIServerTrait: SuiteTrait, TestScoping {
     @concurrent func provideScope(
         for test: Test,
         testCase: Test.Case?,
@@ -20,37 +20,37 @@ struct ServedSuite: SuiteTrait, TestScoping {
         if let lab = ProcessInfo.processInfo.environment["EVENKEEL_LAB"] {
             let config = try Kubeconfig.load(path: "\(lab)/kubeconfig-admin-token")
             let powerless = try Kubeconfig.load(path: "\(lab)/kubeconfig-powerless")
-            try await ContractServer.with(config, powerless: powerless, isReal: true) { server in
+            try await APIServerUnderTest.with(config, powerless: powerless, isReal: true) { server in
                 try await Self.serve(server, "a real control plane", function)
             }
             return
         }
-        let practice = PracticeServer(cluster: .contract(), token: "secret")
+        let practice = FakeAPIServer(cluster: .contract(), token: "secret")
         try await withThrowingTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }
             group.addTask { try await practice.run() }
             let address = try await practice.address
             let config = Kubeconfig(practice: "\(address)", token: "secret")
-            let powerless = Kubeconfig(practice: "\(address)", token: PracticeOptions.powerlessToken)
-            try await ContractServer.with(config, powerless: powerless, isReal: false) { server in
+            let powerless = Kubeconfig(practice: "\(address)", token: FakeKubernetesOptions.powerlessToken)
+            try await APIServerUnderTest.with(config, powerless: powerless, isReal: false) { server in
                 try await Self.serve(server, "the practice cluster", function)
             }
         }
     }
 
     @concurrent private static func serve(
-        _ server: ContractServer,
+        _ server: APIServerUnderTest,
         _ name: String,
         _ function: @concurrent @Sendable () async throws -> Void
     ) async throws {
-        try await ContractServer.$current.withValue(server) { try await function() }
-        let count = CountedCases.count.withLock { $0 }
+        try await APIServerUnderTest.$current.withValue(server) { try await function() }
+        let count = CaseCountingTrait.count.withLock { $0 }
         FileHandle.standardError.write(Data("\(count) cases of the contract on \(name), \(server.version)\n".utf8))
     }
 }
 
 /// Counts the cases that the server was held to, where a test with arguments has one for each.
-struct CountedCases: SuiteTrait, TestTrait, TestScoping {
+struct CaseCountingTrait: SuiteTrait, TestTrait, TestScoping {
     static let count = Mutex(0)
 
     let isRecursive = true
@@ -65,12 +65,12 @@ struct CountedCases: SuiteTrait, TestTrait, TestScoping {
     }
 }
 
-extension Trait where Self == CountedCases {
-    static var counted: Self { CountedCases() }
+extension Trait where Self == CaseCountingTrait {
+    static var counted: Self { CaseCountingTrait() }
 }
 
-extension Trait where Self == ServedSuite {
-    static var served: Self { ServedSuite() }
+extension Trait where Self == APIServerTrait {
+    static var served: Self { APIServerTrait() }
 }
 
 extension Kubeconfig {
@@ -79,10 +79,10 @@ extension Kubeconfig {
     }
 }
 
-extension PracticeCluster {
+extension FakeKubernetes {
     /// The machines of the real control plane's lab, in practice.
-    fileprivate static func contract() -> PracticeCluster {
-        var options = PracticeOptions()
+    fileprivate static func contract() -> FakeKubernetes {
+        var options = FakeKubernetesOptions()
         options.controllerDelay = .milliseconds(5) ... .milliseconds(20)
         options.budgetDelay = .milliseconds(2) ... .milliseconds(8)
         options.startDelay = .milliseconds(10) ... .milliseconds(30)
@@ -90,12 +90,12 @@ extension PracticeCluster {
         options.stopDelay = .milliseconds(20) ... .milliseconds(60)
         options.taintDelay = .milliseconds(20) ... .milliseconds(60)
         let now = Instant(milliseconds: Int64(Date().timeIntervalSince1970 * 1000))
-        var cluster = PracticeCluster(seed: 20, startingAt: now, options: options)
+        var cluster = FakeKubernetes(seed: 20, startingAt: now, options: options)
         for number in 1...8 {
             let isMaster = number == 1
             var labels = isMaster ? ["node-role.kubernetes.io/control-plane": ""] : [:]
             if number % 4 == 0 { labels["pool"] = "special" }
-            let taint: [JSONValue] =
+            let taint: [FakeAPIJSONValue] =
                 isMaster
                 ? [["key": "node-role.kubernetes.io/master", "effect": "NoSchedule"]]
                 : number % 4 == 0 ? [["key": "pool", "value": "special", "effect": "NoSchedule"]] : []
@@ -115,8 +115,8 @@ extension PracticeCluster {
 }
 
 /// Lets so many cases work at once that none waits in vain for a busy machine.
-actor Turns {
-    static let shared = Turns()
+actor TestConcurrencyLimiter {
+    static let shared = TestConcurrencyLimiter()
 
     private var free = 6
     private var waiting: [CheckedContinuation<Void, Never>] = []

@@ -4,30 +4,30 @@ import Synchronization
 
 /// Plays a site and its service in virtual time. The same site always gives the same result.
 final class MaintenanceSimulation: Sendable {
-    let stage: Stage
-    private let state: Mutex<SimulatedSite>
+    let stage: VirtualTimeExecutor
+    private let state: Mutex<SimulatedMaintenanceEnvironment>
     private let service = Mutex<Task<Void, any Error>?>(nil)
 
-    private init(_ site: SimulatedSite) {
-        stage = Stage(at: site.now)
+    private init(_ site: SimulatedMaintenanceEnvironment) {
+        stage = VirtualTimeExecutor(at: site.now)
         state = Mutex(site)
     }
 
-    func site<Value: Sendable>(_ body: (inout SimulatedSite) throws -> Value) rethrows -> Value {
+    func site<Value: Sendable>(_ body: (inout SimulatedMaintenanceEnvironment) throws -> Value) rethrows -> Value {
         try state.withLock { try body(&$0) }
     }
 
     /// - Parameter serve: what a process of the service does until it is cancelled.
     /// - Returns: the site at the end, with its judge.
     static func play(
-        _ site: SimulatedSite,
+        _ site: SimulatedMaintenanceEnvironment,
         for time: Duration,
-        serve: @escaping @Sendable (SimulatedTool) async throws -> Void = { try await $0.serve() }
-    ) -> SimulatedSite {
+        serve: @escaping @Sendable (SimulatedMaintenanceActions) async throws -> Void = { try await $0.serve() }
+    ) -> SimulatedMaintenanceEnvironment {
         let world = MaintenanceSimulation(site)
         _ = world.stage.play(
             { try await world.supervise(serve) },
-            until: SimulatedWindow.start + time,
+            until: SimulatedMaintenanceWindow.start + time,
             pass: world.pass,
             stop: {
                 world.site { $0.service.end = .killed }
@@ -41,10 +41,11 @@ final class MaintenanceSimulation: Sendable {
     }
 
     /// Does what systemd or a Deployment does.
-    private func supervise(_ serve: @escaping @Sendable (SimulatedTool) async throws -> Void) async throws {
+    private func supervise(_ serve: @escaping @Sendable (SimulatedMaintenanceActions) async throws -> Void) async throws
+    {
         while true {
             site { $0.startService() }
-            let task = Task(executorPreference: stage) { try await serve(SimulatedTool(self)) }
+            let task = Task(executorPreference: stage) { try await serve(SimulatedMaintenanceActions(self)) }
             service.withLock { $0 = task }
             _ = await task.result
             try Task.checkCancellation()

@@ -5,37 +5,46 @@ import Testing
 
 /// Who has stopped a run, as its journal and the cluster's copy say it.
 struct RunSummaryTests {
-    private static let takenUp = Event.takenUp(by: RunHand(who: "ana", process: 1, release: "", plan: "", steps: []))
-    private static let admitted = Event.waveAdmitted(wave: 1, healthy: [])
-    private static let halt: [Event] = [.interrupted, .halted(reason: "interrupted", code: .interrupted)]
-    private static let byService = Event.stopRequested(by: .service, who: nil)
-    private static let byPerson = Event.stopRequested(by: .person, who: "ana")
-    private static let bySignal = Event.stopRequested(by: .signal, who: nil)
-    private static let awaitsWindow = Event.halted(reason: "it waits", code: .awaitsWindow)
+    private static let takenUp = RunEvent.takenUp(
+        by: RunSession(who: "ana", process: 1, release: "", plan: "", steps: [])
+    )
+    private static let admitted = RunEvent.waveAdmitted(wave: 1, healthy: [])
+    private static let halt: [RunEvent] = [.interrupted, .halted(reason: "interrupted", code: .interrupted)]
+    private static let byService = RunEvent.stopRequested(by: .service, who: nil)
+    private static let byPerson = RunEvent.stopRequested(by: .person, who: "ana")
+    private static let bySignal = RunEvent.stopRequested(by: .signal, who: nil)
+    private static let awaitsWindow = RunEvent.halted(reason: "it waits", code: .awaitsWindow)
 
     /// The first wave, from its admission to its end.
-    private static let canary: [Event] =
+    private static let canary: [RunEvent] =
         [admitted, .cordoned(node: "a"), .drained(node: "a")]
         + [0, 1].map { .stepFinished(node: "a", step: $0, report: StepReport(name: "step", outcome: .done)) }
         + [.verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1)]
 
     /// - Parameter gap: the time between two events.
-    private func run(_ events: [Event], gap: Duration = .seconds(1)) -> SimulatedRun {
-        var run = SimulatedRun(id: "run", of: SiteEntry(), nodes: ["a", "b", "c", "d"], SiteTraits())
+    private func run(_ events: [RunEvent], gap: Duration = .seconds(1)) -> FakeJournaledRun {
+        var run = FakeJournaledRun(
+            id: "run",
+            of: SimulatedMaintenanceEntry(),
+            nodes: ["a", "b", "c", "d"],
+            MaintenanceSimulationOptions()
+        )
         for (index, event) in ([Self.takenUp] + events).enumerated() {
-            run.append(RecordedEvent(at: SimulatedWindow.start + gap * index, event: event))
+            run.append(RecordedEvent(at: SimulatedMaintenanceWindow.start + gap * index, event: event))
         }
         return run
     }
 
-    private func summary(_ events: [Event], gap: Duration = .seconds(1), isAtWork: Bool = false) -> RunSummary {
+    private func summary(_ events: [RunEvent], gap: Duration = .seconds(1), isAtWork: Bool = false) -> RunSummary {
         var run = run(events, gap: gap)
         return run.summary(isAtWork: isAtWork)
     }
 
-    private static let undrained = ["b", "c", "d"].map { Event.nodeFailed(node: $0, phase: .draining, reason: "stuck") }
+    private static let undrained = ["b", "c", "d"].map {
+        RunEvent.nodeFailed(node: $0, phase: .draining, reason: "stuck")
+    }
 
-    private static let stops: [([Event], RunSummary.Stop)] = [
+    private static let stops: [([RunEvent], RunSummary.StopCause)] = [
         ([], .crash),
         ([awaitsWindow], .window),
         ([.halted(reason: "no proof", code: .notProven)], .window),
@@ -65,7 +74,7 @@ struct RunSummaryTests {
     ]
 
     @Test(arguments: stops)
-    func `the journal and the cluster's copy name the same stop`(events: [Event], stop: RunSummary.Stop) {
+    func `the journal and the cluster's copy name the same stop`(events: [RunEvent], stop: RunSummary.StopCause) {
         var run = run(Self.canary + events)
         #expect(run.summary(isAtWork: false).state == .stopped(stop))
         run.loseJournal()
@@ -99,7 +108,7 @@ struct RunSummaryTests {
     }
 
     @Test func `nodes are left out only while they still need the maintenance`() {
-        let events: [Event] = [
+        let events: [RunEvent] = [
             .nodeFailed(node: "b", phase: .waiting, reason: "no mirror"), .skipped(node: "c", because: .notNeeded),
             .skipped(node: "d", reason: "is held", code: .other),
         ]

@@ -8,31 +8,39 @@ import Testing
 
 struct ComposeTests {
     /// Two web hosts with the same project, and a host with its database.
-    private func hosts() throws -> [HostState] {
+    private func hosts() throws -> [ComposeHostState] {
         let needs = "cache:service_healthy:false,migrate:service_completed_successfully:false"
         let web = try ["a", "b"].map { letter in
-            try Host.state(
+            try ComposeHostFixtures.state(
                 "web-\(letter)",
                 [
-                    Host.container("web-\(letter)", "web", needs: needs), Host.container("cache-\(letter)", "cache"),
-                    Host.container("migrate-\(letter)", "migrate", status: "Exited (0) 2 hours ago", state: "exited"),
+                    ComposeHostFixtures.container("web-\(letter)", "web", needs: needs),
+                    ComposeHostFixtures.container("cache-\(letter)", "cache"),
+                    ComposeHostFixtures.container(
+                        "migrate-\(letter)",
+                        "migrate",
+                        status: "Exited (0) 2 hours ago",
+                        state: "exited"
+                    ),
                 ]
             )
         }
-        return web + [try Host.state("db", [Host.container("db-1", "db", status: "Up 2 hours")])]
+        return web + [
+            try ComposeHostFixtures.state("db", [ComposeHostFixtures.container("db-1", "db", status: "Up 2 hours")])
+        ]
     }
 
-    private func plan(_ hosts: [HostState]) -> Plan {
-        CampaignPlanner(
-            cluster: ComposeReader(hosts: hosts).cluster(),
-            policy: Policy(maxOut: .count(3)),
-            campaign: Campaign(purpose: .service),
+    private func plan(_ hosts: [ComposeHostState]) -> Plan {
+        Planner(
+            cluster: ComposeSnapshotBuilder(hosts: hosts).cluster(),
+            policy: MaintenancePolicy(maxOut: .count(3)),
+            campaign: PlanRequest(purpose: .service),
             createdAt: Instant(milliseconds: 0)
         ).plan()
     }
 
     @Test func `a service that runs on several hosts is one workload, and its hosts leave one after another`() throws {
-        let cluster = ComposeReader(hosts: try hosts()).cluster()
+        let cluster = ComposeSnapshotBuilder(hosts: try hosts()).cluster()
         #expect(
             cluster.workloads.values.map { "\($0.id.name) \($0.replicas ?? 0)" }.sorted() == [
                 "cache 2", "db 1", "web 2",
@@ -60,13 +68,16 @@ struct ComposeTests {
         _ isTold: Bool
     ) throws {
         let parts = port.split(separator: ":").map(String.init)
-        var web = try Host.container("w", "web")
+        var web = try ComposeHostFixtures.container("w", "web")
         web["Ports"] = try JSONValue(Data(#"[{"IP":"\#(parts[1])","PublicPort":\#(parts[0])}]"#.utf8))
-        let reader = ComposeReader(hosts: [try Host.state("web-a", [web])], hasBalancer: hasBalancer)
+        let reader = ComposeSnapshotBuilder(
+            hosts: [try ComposeHostFixtures.state("web-a", [web])],
+            hasBalancer: hasBalancer
+        )
         #expect(warnings(in: reader).contains { $0.hasPrefix("shop/web publishes ports") } == isTold)
     }
 
-    private func warnings(in reader: ComposeReader) -> [String] {
+    private func warnings(in reader: ComposeSnapshotBuilder) -> [String] {
         reader.cluster().notes.compactMap { note in
             if case .remark(let text, _, isWarning: true) = note { "\(text)" } else { nil }
         }
@@ -78,18 +89,31 @@ struct ComposeTests {
         _ isTold: Bool
     ) throws {
         let hosts = try ["a", "b"].map { letter in
-            let ended = try Host.container(letter, "queue", status: "Exited (\(code)) 2 hours ago", state: "exited")
-            return try Host.state("web-\(letter)", [Host.container("w\(letter)", "web"), ended])
+            let ended = try ComposeHostFixtures.container(
+                letter,
+                "queue",
+                status: "Exited (\(code)) 2 hours ago",
+                state: "exited"
+            )
+            return try ComposeHostFixtures.state(
+                "web-\(letter)",
+                [ComposeHostFixtures.container("w\(letter)", "web"), ended]
+            )
         }
-        let told = warnings(in: ComposeReader(hosts: hosts)).filter { $0.hasPrefix("no container of shop/queue runs") }
+        let told = warnings(in: ComposeSnapshotBuilder(hosts: hosts)).filter {
+            $0.hasPrefix("no container of shop/queue runs")
+        }
         #expect(told.count == (isTold ? 1 : 0))
     }
 
     @Test func `two copies on each of two hosts are no obstacle`() throws {
         let hosts = try ["a", "b"].map { letter in
-            try Host.state("web-\(letter)", (1...2).map { try Host.container("\(letter)\($0)", "web") })
+            try ComposeHostFixtures.state(
+                "web-\(letter)",
+                (1...2).map { try ComposeHostFixtures.container("\(letter)\($0)", "web") }
+            )
         }
-        #expect(ComposeReader(hosts: hosts).cluster().budgets.map(\.rule) == [.maxUnavailable(.count(2))])
+        #expect(ComposeSnapshotBuilder(hosts: hosts).cluster().budgets.map(\.rule) == [.maxUnavailable(.count(2))])
         #expect(plan(hosts).nodes.count == 2)
     }
 
@@ -98,7 +122,7 @@ struct ComposeTests {
         let cache = try #require(host.containers.first { $0.service == "cache" })
         #expect(host.leaving(with: cache).map(\.id) == ["web-a", "cache-a"])
 
-        host.note = Host.note(["web-a", "cache-a"], isReturning: true)
+        host.note = ComposeHostFixtures.note(["web-a", "cache-a"], isReturning: true)
         for index in host.containers.indices { host.containers[index].isRunning = false }
         #expect(host.missing().ready.map(\.id) == ["cache-a"])
         host.containers[1].isRunning = true
@@ -110,13 +134,18 @@ struct ComposeTests {
 
     @Test func `what was unhealthy before only has to run again, and so does what has only to be started`() throws {
         let sick = "Up 2 hours (unhealthy)"
-        var host = try Host.state(
+        var host = try ComposeHostFixtures.state(
             "web-a",
             [
-                Host.container("c", "cache", status: sick), Host.container("q", "queue", status: sick),
-                Host.container("w", "web", needs: "cache:service_healthy:false,queue:service_started:false"),
+                ComposeHostFixtures.container("c", "cache", status: sick),
+                ComposeHostFixtures.container("q", "queue", status: sick),
+                ComposeHostFixtures.container(
+                    "w",
+                    "web",
+                    needs: "cache:service_healthy:false,queue:service_started:false"
+                ),
             ],
-            note: Host.note(["c", "q", "w"], isReturning: true)
+            note: ComposeHostFixtures.note(["c", "q", "w"], isReturning: true)
         )
         host.containers[2].isRunning = false
         #expect(host.missing().ready.isEmpty)
@@ -125,11 +154,16 @@ struct ComposeTests {
     }
 
     @Test func `a container that somebody had stopped stays so`() throws {
-        let stopped = try Host.container("old", "report", status: "Exited (0) 3 days ago", state: "exited")
-        let host = try Host.state(
+        let stopped = try ComposeHostFixtures.container(
+            "old",
+            "report",
+            status: "Exited (0) 3 days ago",
+            state: "exited"
+        )
+        let host = try ComposeHostFixtures.state(
             "web-a",
-            [Host.container("w", "web"), stopped],
-            note: Host.note(["w"], isReturning: true)
+            [ComposeHostFixtures.container("w", "web"), stopped],
+            note: ComposeHostFixtures.note(["w"], isReturning: true)
         )
         #expect(host.missing().all.isEmpty && host.wanted.map(\.id) == ["w"])
     }
@@ -144,15 +178,28 @@ struct ComposeTests {
             )
         )
         let ended = try ["job", "web"].map {
-            try Host.container($0, $0, status: "Exited (0) 3 seconds ago", state: "exited")
+            try ComposeHostFixtures.container($0, $0, status: "Exited (0) 3 seconds ago", state: "exited")
         }
-        let host = try Host.state("web-a", ended, note: MaintenanceNote(volumes: volumes.elements))
+        let host = try ComposeHostFixtures.state(
+            "web-a",
+            ended,
+            note: HostMaintenanceMarkers(volumes: volumes.elements)
+        )
         #expect(host.missing().all.map(\.id) == ["web"] && host.missing().ready.map(\.id) == ["web"])
     }
 
     @Test func `a job that was started again after the maintenance has done its work once it ends`() throws {
-        let job = try Host.container("job", "report", status: "Exited (0) 3 seconds ago", state: "exited")
-        var host = try Host.state("web-a", [job], note: Host.note(["job"], isReturning: true))
+        let job = try ComposeHostFixtures.container(
+            "job",
+            "report",
+            status: "Exited (0) 3 seconds ago",
+            state: "exited"
+        )
+        var host = try ComposeHostFixtures.state(
+            "web-a",
+            [job],
+            note: ComposeHostFixtures.note(["job"], isReturning: true)
+        )
         #expect(host.missing().ready.map(\.id) == ["job"])
         host.restarted = ["job"]
         #expect(host.missing().all.isEmpty)
@@ -161,14 +208,17 @@ struct ComposeTests {
     @Test func `what a silent host ran is still wanted, so the last healthy copy stays`() throws {
         var hosts = try hosts()
         hosts[0].isReachable = false
-        let cluster = ComposeReader(hosts: hosts).cluster()
+        let cluster = ComposeSnapshotBuilder(hosts: hosts).cluster()
         #expect(cluster.pods(on: "web-a").map(\.ready) == [false, false])
         #expect(cluster.workloads.values.first { $0.id.name == "web" }?.replicas == 2)
         #expect(plan(hosts).nodes == ["db"])
     }
 
     @Test func `a host that has never answered may have the only other copy`() throws {
-        let hosts = [try Host.state("web-a", [Host.container("w", "web")]), HostState(name: "web-b")]
+        let hosts = [
+            try ComposeHostFixtures.state("web-a", [ComposeHostFixtures.container("w", "web")]),
+            ComposeHostState(name: "web-b"),
+        ]
         let plan = plan(hosts)
         #expect(plan.nodes.isEmpty)
         #expect(
@@ -178,11 +228,17 @@ struct ComposeTests {
     }
 
     @Test func `a container that its engine starts again and again is no healthy copy`() throws {
-        let broken = try Host.container("b", "web", status: "Restarting (1) 5 seconds ago", state: "restarting")
+        let broken = try ComposeHostFixtures.container(
+            "b",
+            "web",
+            status: "Restarting (1) 5 seconds ago",
+            state: "restarting"
+        )
         let hosts = [
-            try Host.state("web-a", [Host.container("a", "web")]), try Host.state("web-b", [broken]),
+            try ComposeHostFixtures.state("web-a", [ComposeHostFixtures.container("a", "web")]),
+            try ComposeHostFixtures.state("web-b", [broken]),
         ]
-        #expect(ComposeReader(hosts: hosts).cluster().workloads.values.map(\.replicas) == [2])
+        #expect(ComposeSnapshotBuilder(hosts: hosts).cluster().workloads.values.map(\.replicas) == [2])
         #expect(plan(hosts).nodes == ["web-b"])
     }
 
@@ -196,50 +252,60 @@ struct ComposeTests {
         _ ranOutOfMemory: Bool,
         _ isMissed: Bool
     ) throws {
-        let ended = try Host.container("b", "web", status: status, state: "exited")
-        var hosts = [try Host.state("web-a", [Host.container("a", "web")]), try Host.state("web-b", [ended])]
+        let ended = try ComposeHostFixtures.container("b", "web", status: status, state: "exited")
+        var hosts = [
+            try ComposeHostFixtures.state("web-a", [ComposeHostFixtures.container("a", "web")]),
+            try ComposeHostFixtures.state("web-b", [ended]),
+        ]
         hosts[1].containers[0].ranOutOfMemory = ranOutOfMemory
         #expect(plan(hosts).nodes.sorted() == (isMissed ? ["web-b"] : ["web-a", "web-b"]))
-        let notes = ComposeReader(hosts: hosts).cluster().notes
+        let notes = ComposeSnapshotBuilder(hosts: hosts).cluster().notes
         #expect(notes.contains { "\($0)".contains("the container of shop/web on web-b has stopped") }, "\(notes)")
     }
 
     @Test func `a machine that is there twice is refused, and one that was copied is not`() throws {
-        let hosts = [try Host.state("web-a", []), try Host.state("web-b", [])]
-        #expect(HostState.repetition(among: hosts) == nil)
-        #expect(HostState.repetition(among: hosts + [hosts[0]])?.hasPrefix("web-a is there twice") == true)
+        let hosts = [try ComposeHostFixtures.state("web-a", []), try ComposeHostFixtures.state("web-b", [])]
+        #expect(ComposeHostState.repetition(among: hosts) == nil)
+        #expect(ComposeHostState.repetition(among: hosts + [hosts[0]])?.hasPrefix("web-a is there twice") == true)
         var alias = hosts[0]
         alias.name = "10.0.0.1"
-        #expect(HostState.repetition(among: [hosts[0], alias])?.hasPrefix("web-a and 10.0.0.1 are the same") == true)
+        #expect(
+            ComposeHostState.repetition(among: [hosts[0], alias])?.hasPrefix("web-a and 10.0.0.1 are the same") == true
+        )
         alias.info["Name"] = .string("copy")
-        #expect(HostState.repetition(among: [hosts[0], alias]) == nil)
-        let silent = [HostState(name: "web-c"), HostState(name: "web-d")]
-        #expect(HostState.repetition(among: silent) == nil)
+        #expect(ComposeHostState.repetition(among: [hosts[0], alias]) == nil)
+        let silent = [ComposeHostState(name: "web-c"), ComposeHostState(name: "web-d")]
+        #expect(ComposeHostState.repetition(among: silent) == nil)
     }
 
     @Test(arguments: [("zero", true), ("1", false)])
     func `a limit that is not understood is named`(_ value: String, _ isNamed: Bool) throws {
         let label = #","evenkeel.max-unavailable":"\#(value)""#
-        let host = try Host.state("web-a", [Host.container("a", "web", labels: label)])
-        let notes = ComposeReader(hosts: [host]).cluster().notes
+        let host = try ComposeHostFixtures.state("web-a", [ComposeHostFixtures.container("a", "web", labels: label)])
+        let notes = ComposeSnapshotBuilder(hosts: [host]).cluster().notes
         #expect(notes.contains { "\($0)".contains("evenkeel.max-unavailable=zero of shop/web") } == isNamed, "\(notes)")
     }
 
     @Test func `a job that has failed on every host is no service`() throws {
         let hosts = try ["a", "b"].map { letter in
-            let job = try Host.container("job-\(letter)", "migrate", status: "Exited (1) 2 hours ago", state: "exited")
-            return try Host.state("web-\(letter)", [job])
+            let job = try ComposeHostFixtures.container(
+                "job-\(letter)",
+                "migrate",
+                status: "Exited (1) 2 hours ago",
+                state: "exited"
+            )
+            return try ComposeHostFixtures.state("web-\(letter)", [job])
         }
-        let cluster = ComposeReader(hosts: hosts).cluster()
+        let cluster = ComposeSnapshotBuilder(hosts: hosts).cluster()
         #expect(cluster.workloads.isEmpty && cluster.notes.count == 1)
     }
 
     @Test func `containers that need one another stop all the same`() throws {
-        let circle = try Host.state(
+        let circle = try ComposeHostFixtures.state(
             "web-a",
             [
-                Host.container("a", "web", needs: "cache:service_started:false"),
-                Host.container("b", "cache", needs: "web:service_started:false"),
+                ComposeHostFixtures.container("a", "web", needs: "cache:service_started:false"),
+                ComposeHostFixtures.container("b", "cache", needs: "web:service_started:false"),
             ]
         )
         #expect(circle.leaving(with: circle.containers[0]).map(\.id) == ["b", "a"])
@@ -247,9 +313,9 @@ struct ComposeTests {
 
     @Test func `a host in maintenance is cordoned, and counts what it ran`() throws {
         var hosts = try hosts()
-        hosts[0].note = Host.note(["web-a", "cache-a"])
+        hosts[0].note = ComposeHostFixtures.note(["web-a", "cache-a"])
         for index in hosts[0].containers.indices { hosts[0].containers[index].isRunning = false }
-        let cluster = ComposeReader(hosts: hosts).cluster()
+        let cluster = ComposeSnapshotBuilder(hosts: hosts).cluster()
         #expect(cluster.node("web-a")?.cordonOwner == "run-1" && cluster.node("web-a")?.unschedulable == true)
         #expect(cluster.workloads.values.first { $0.id.name == "web" }?.replicas == 2)
         #expect(cluster.pods.count { $0.workload?.name == "web" } == 1)
@@ -258,16 +324,16 @@ struct ComposeTests {
     @Test func `containers of others, of single commands and of hooks are no services`() throws {
         let other = try JSONValue(#"{"Id":"x","State":"running","Labels":{"a":"b"}}"#.data(using: .utf8) ?? .init())
         #expect(ComposeContainer(json: other) == nil)
-        let once = try Host.container("y", "web", labels: #","com.docker.compose.hook":"post_start""#)
+        let once = try ComposeHostFixtures.container("y", "web", labels: #","com.docker.compose.hook":"post_start""#)
         #expect(ComposeContainer(json: once) == nil)
         #expect(ComposeContainer.stranger(json: once) == nil)
     }
 
     @Test func `the plan names a running container that no service brings back`() throws {
         let text = #"{"Id":"x","Names":["/backup"],"State":"running","Labels":{}}"#
-        var host = try Host.state("web-a", [])
+        var host = try ComposeHostFixtures.state("web-a", [])
         host.strangers = try [JSONValue(Data(text.utf8))].compactMap(ComposeContainer.stranger)
-        let notes = ComposeReader(hosts: [host]).cluster().notes
+        let notes = ComposeSnapshotBuilder(hosts: [host]).cluster().notes
         #expect(notes.contains { "\($0)".contains("such as backup: a reboot ends them") }, "\(notes)")
     }
 }

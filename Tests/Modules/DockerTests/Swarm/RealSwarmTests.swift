@@ -13,8 +13,8 @@ private enum SwarmLab {
 
     static func connect(_ managers: String...) async throws -> SwarmCluster {
         let folder = try #require(folder)
-        let routes = managers.map { LocalEngine(socket: "\(folder)/\($0)/docker.sock") }
-        return try await SwarmCluster.connect(by: routes, time: SystemTime())
+        let routes = managers.map { LocalDockerEngine(socket: "\(folder)/\($0)/docker.sock") }
+        return try await SwarmCluster.connect(by: routes, time: MonotonicWallClock())
     }
 }
 
@@ -31,7 +31,7 @@ struct RealSwarmTests {
         #expect(try await other.breakLock(of: "one") == nil)
         #expect(try await other.acquireLease(holder: "two", duration: .seconds(30)) == .held)
         // The first one finds out before it changes anything.
-        await #expect(throws: ControlError.self) { _ = try await one.cordon(node: "w1", owner: "one") }
+        await #expect(throws: ClusterAPIError.self) { _ = try await one.cordon(node: "w1", owner: "one") }
         try await other.releaseLease(holder: "two")
         #expect(try await other.lock() == nil)
         #expect(try await other.list("/configs").isEmpty)

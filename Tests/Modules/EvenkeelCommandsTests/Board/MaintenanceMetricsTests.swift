@@ -8,17 +8,17 @@ import Testing
 @Suite struct MaintenanceMetricsTests {
     private static let now = Instant(milliseconds: 1_800_000_000_000)
 
-    private func withFiles(_ body: (MaintenanceFiles) throws -> Void) throws {
+    private func withFiles(_ body: (ScheduledMaintenanceStateFiles) throws -> Void) throws {
         let folder = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
         defer { try? FileManager.default.removeItem(at: folder) }
-        try body(MaintenanceFiles(in: folder.path))
+        try body(ScheduledMaintenanceStateFiles(in: folder.path))
     }
 
     @Test func `the metrics tell the last outcome of each entry, and no success where there was none`() throws {
         try withFiles { files in
             var record = MaintenanceRecord()
-            record.outcomes = [WindowOutcome.Result.skipped, .partlyDone].map {
-                WindowOutcome(
+            record.outcomes = [MaintenanceWindowOutcome.Result.skipped, .partlyDone].map {
+                MaintenanceWindowOutcome(
                     maintenance: "os-patch",
                     closing: Self.now,
                     at: Self.now,
@@ -28,7 +28,7 @@ import Testing
                 )
             }
             try files.write(String(decoding: try JSONEncoder().encode(record), as: UTF8.self), to: files.record)
-            let lines = try MaintenanceMetrics(files) { Self.now }.text().split(separator: "\n").filter {
+            let lines = try MaintenanceMetricsEndpoint(files) { Self.now }.text().split(separator: "\n").filter {
                 $0.first != "#"
             }
             #expect(lines.contains(#"evenkeel_maintenance_last_window{maintenance="os-patch",outcome="partlyDone"} 1"#))
@@ -42,7 +42,7 @@ import Testing
     func `the service is alive while its last look is less than an hour old`(minutes: Int, isAlive: Bool) throws {
         try withFiles { files in
             try files.noteLook(at: Self.now)
-            #expect(MaintenanceMetrics(files) { Self.now + .seconds(minutes * 60) }.isAlive == isAlive)
+            #expect(MaintenanceMetricsEndpoint(files) { Self.now + .seconds(minutes * 60) }.isAlive == isAlive)
         }
     }
 }

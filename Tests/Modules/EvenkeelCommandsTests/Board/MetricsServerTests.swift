@@ -19,7 +19,7 @@ struct MetricsServerTests {
     }
 
     @Test func `a page that cannot be drawn up says why`() async {
-        let reply = await scrape("GET /metrics HTTP/1.1\r\n\r\n") { throw CommandFailure("disk full") }
+        let reply = await scrape("GET /metrics HTTP/1.1\r\n\r\n") { throw CommandError("disk full") }
         #expect(reply.hasPrefix("HTTP/1.1 500 "))
         #expect(reply.hasSuffix("disk full\n"))
     }
@@ -35,7 +35,7 @@ struct MetricsServerTests {
 
     @Test(arguments: ["", "94640", ":9464", "host", "host:0", "host:70000", "host:http"])
     func `what is no address is wrong usage`(text: String) {
-        #expect { _ = try MetricsServer(address: text) } throws: { ($0 as? CommandFailure)?.code == .usage }
+        #expect { _ = try MetricsServer(address: text) } throws: { ($0 as? CommandError)?.code == .usage }
     }
 
     private func scrape(_ request: String, _ page: @Sendable () async throws -> String) async -> String {

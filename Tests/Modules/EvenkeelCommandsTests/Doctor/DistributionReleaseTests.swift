@@ -15,12 +15,13 @@ struct DistributionReleaseTests {
     }
 
     private func facts(_ cluster: Cluster, through stops: [String] = [], to target: String) throws -> [Finding] {
-        let campaign = Campaign(
+        let campaign = PlanRequest(
             purpose: .upgrade(to: try #require(Version(target))),
             stops: stops.compactMap { Version($0) }
         )
         let now = Instant(milliseconds: 0)
-        return CampaignPlanner(cluster: cluster, policy: Policy(), campaign: campaign, createdAt: now).plan().findings
+        return Planner(cluster: cluster, policy: MaintenancePolicy(), campaign: campaign, createdAt: now).plan()
+            .findings
             .filter { $0.fact != nil }
     }
 

@@ -27,21 +27,21 @@ struct NextReleaseTests {
         let waivers = waived.map {
             Waiver(rule: .versionNote, subject: $0, reason: "new", expires: Self.now + .seconds(60))
         }
-        let campaign = Campaign(purpose: .upgrade(to: Version(major: 1, minor: 34, patch: 3)))
-        let plan = CampaignPlanner(
+        let campaign = PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 34, patch: 3)))
+        let plan = Planner(
             cluster: cluster,
-            policy: Policy(waivers: waivers),
+            policy: MaintenancePolicy(waivers: waivers),
             campaign: campaign,
             createdAt: Self.now
         ).plan()
-        let found = Diagnosis(of: cluster, HealthReport(), waivers: waivers, at: Self.now).findings
+        let found = ClusterDiagnosis(of: cluster, HealthReport(), waivers: waivers, at: Self.now).findings
             .filter { $0.subject == "1.34" }
         #expect(found.map(\.severity) == [plan.obstacles.isEmpty ? .warning : .broken])
         #expect(found.first?.fix == plan.findings.first { $0.rule == .versionNote }?.fix)
     }
 
     @Test func `what stops only a later minor is a warning`() {
-        let found = Diagnosis(of: cluster(at: "1.32.3", etcd: "3.5.21"), HealthReport(), at: Self.now).findings
+        let found = ClusterDiagnosis(of: cluster(at: "1.32.3", etcd: "3.5.21"), HealthReport(), at: Self.now).findings
         #expect(found.filter { $0.check == "next-release" }.map(\.severity) == [.warning])
     }
 
@@ -54,7 +54,7 @@ struct NextReleaseTests {
         cluster.evidence.arguments = [
             ComponentArgument(component: "kube-apiserver", name: "--emulated-version", value: "1.33", node: "cp-1")
         ]
-        let diagnosis = Diagnosis(of: cluster, HealthReport(), at: Self.now)
+        let diagnosis = ClusterDiagnosis(of: cluster, HealthReport(), at: Self.now)
         let found = diagnosis.findings.filter { $0.check == "emulated-version" }
         #expect(found.map(\.severity.rawValue) == [severity])
         #expect(found.allSatisfy { $0.message.contains("=1.33 (cp-1)") && $0.fix.contains("kubeadm-config") })

@@ -9,7 +9,7 @@ import Testing
 struct NotCheckedTests {
     private static let now = Instant(milliseconds: 1_795_000_000_000)
 
-    private func cluster(at version: String = "1.34.3", notes: [SourceNote] = []) -> Cluster {
+    private func cluster(at version: String = "1.34.3", notes: [SnapshotWarning] = []) -> Cluster {
         var cluster = Cluster(
             nodes: [Node(name: "w-1", allocatable: .zero, kubeletVersion: Version(version))],
             notes: notes
@@ -19,13 +19,13 @@ struct NotCheckedTests {
     }
 
     private func findings(_ rule: Finding.Rule, _ cluster: Cluster, to target: String = "1.35.1") throws -> [String] {
-        let campaign = Campaign(purpose: .upgrade(to: try #require(Version(target))))
-        return CampaignPlanner(cluster: cluster, policy: Policy(), campaign: campaign, createdAt: Self.now).plan()
+        let campaign = PlanRequest(purpose: .upgrade(to: try #require(Version(target))))
+        return Planner(cluster: cluster, policy: MaintenancePolicy(), campaign: campaign, createdAt: Self.now).plan()
             .findings.filter { $0.rule == rule }.map { "\($0.severity): \($0.message)" }
     }
 
-    private func diagnosis(_ cluster: Cluster, _ report: HealthReport = HealthReport()) -> Diagnosis {
-        Diagnosis(of: cluster, report, at: Self.now)
+    private func diagnosis(_ cluster: Cluster, _ report: HealthReport = HealthReport()) -> ClusterDiagnosis {
+        ClusterDiagnosis(of: cluster, report, at: Self.now)
     }
 
     private func expectMissed(_ message: String, in cluster: Cluster) throws {
@@ -50,14 +50,14 @@ struct NotCheckedTests {
         )
     }
 
-    private struct WithoutMetrics: HealthSource {
+    private struct HealthSourceWithoutMetrics: HealthSource {
         func healthReport() -> HealthReport { HealthReport() }
-        func deprecatedAPIs() throws -> [DeprecatedAPI] { throw ControlError.unreachable("503") }
+        func deprecatedAPIs() throws -> [DeprecatedAPI] { throw ClusterAPIError.unreachable("503") }
     }
 
     @Test func `metrics that do not come are named with the reason`() async throws {
         var cluster = cluster()
-        cluster.evidence.merge(try await WithoutMetrics().upgradeEvidence())
+        cluster.evidence.merge(try await HealthSourceWithoutMetrics().upgradeEvidence())
         try expectMissed("could not check whether clients use removed APIs: 503", in: cluster)
     }
 
@@ -71,8 +71,8 @@ struct NotCheckedTests {
     }
 
     @Test func `a node that could not be asked is named`() throws {
-        var machines = MachineEvidence()
-        machines.add(ControlError.unreachable("no route"), of: "w-1")
+        var machines = PreUpgradeNodeConfigs()
+        machines.add(ClusterAPIError.unreachable("no route"), of: "w-1")
         var cluster = cluster()
         cluster.evidence.merge(machines.evidence)
         let message = "warning: could not check the kubelet's arguments on w-1: no route"

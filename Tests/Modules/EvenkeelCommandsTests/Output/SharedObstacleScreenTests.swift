@@ -20,14 +20,14 @@ struct SharedObstacleScreenTests {
         }
         var cluster = Cluster(nodes: nodes)
         change(&cluster)
-        let campaign = Campaign(purpose: .upgrade(to: Version(major: 1, minor: 34, patch: 3)))
-        let plan = CampaignPlanner(
+        let campaign = PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 34, patch: 3)))
+        let plan = Planner(
             cluster: cluster,
-            policy: Policy(),
+            policy: MaintenancePolicy(),
             campaign: campaign,
             createdAt: Instant(milliseconds: 0)
         ).plan()
-        let (list, style) = (ObstacleList(plan.findings), ScreenStyle(width: 80))
+        let (list, style) = (BlockedNodeCausesRenderer(plan.findings), TextLayoutOptions(width: 80))
         return (list.lines(style) + list.best(style)).joined(separator: "\n")
     }
 

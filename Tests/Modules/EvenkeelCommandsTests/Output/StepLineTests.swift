@@ -6,7 +6,7 @@ import Testing
 struct StepLineTests {
     @Test(arguments: [
         (
-            Event.stepFinished(node: "a", step: 0, report: StepReport(name: "reboot", outcome: .alreadyDone)),
+            RunEvent.stepFinished(node: "a", step: 0, report: StepReport(name: "reboot", outcome: .alreadyDone)),
             "a: reboot: nothing to do"
         ),
         (.stepNotice(node: "a", step: "patch", text: "x waits"), "a: patch: notice: x waits"),
@@ -15,14 +15,16 @@ struct StepLineTests {
             "a: join: attempt 2 of 7 failed, and is retried: exit status 1"
         ),
     ])
-    func `the log says what a step did`(event: Event, line: String) {
-        #expect(RunLines(scope: .nodes).shortTexts(for: event) == [line])
+    func `the log says what a step did`(event: RunEvent, line: String) {
+        #expect(RunLogFormatter(scope: .nodes).shortTexts(for: event) == [line])
     }
 
     @Test func `the end of a rollback is named so`() {
-        let lines = RunLines(kind: "rollback")
+        let lines = RunLogFormatter(kind: "rollback")
         #expect(
-            [Event.finished, .halted(reason: "x")].flatMap(lines.texts) == ["rollback finished", "rollback halted: x"]
+            [RunEvent.finished, .halted(reason: "x")].flatMap(lines.texts) == [
+                "rollback finished", "rollback halted: x",
+            ]
         )
     }
 }

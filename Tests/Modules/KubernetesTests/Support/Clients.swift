@@ -6,10 +6,10 @@ import Testing
 @testable import Kubernetes
 
 /// What came of asking something of a client.
-struct Call<Value> {
-    let result: Result<Value, ControlError>
+struct ClientCallResult<Value> {
+    let result: Result<Value, ClusterAPIError>
     /// Knows what the client has sent.
-    let api: StubAPI
+    let api: StubAPIServer
     let server: String
     let waits: [Duration]
 
@@ -22,27 +22,28 @@ struct Call<Value> {
     }
 }
 
-extension StubAPI {
+extension StubAPIServer {
     /// Connects to a stub, with a kubeconfig that may be changed, and asks something of the client.
     static func call<Value>(
-        _ script: Script = [:],
+        _ script: StubResponses = [:],
         change: (inout Kubeconfig) throws -> Void = { _ in },
         _ body: (KubernetesClient) async throws -> Value
-    ) async throws -> Call<Value> {
+    ) async throws -> ClientCallResult<Value> {
         try await serve(script) { api in
             var config = api.kubeconfig
             try change(&config)
-            let time = LeapTime()
-            let result: Result<Value, ControlError>
-            do { result = .success(try await config.withClient(time: time, body)) } catch let error as ControlError {
+            let time = AutoAdvancingClock()
+            let result: Result<Value, ClusterAPIError>
+            do { result = .success(try await config.withClient(time: time, body)) } catch let error as ClusterAPIError {
                 result = .failure(error)
             }
-            return Call(result: result, api: api, server: config.server, waits: time.waits)
+            return ClientCallResult(result: result, api: api, server: config.server, waits: time.waits)
         }
     }
 
     /// Connects, and no more.
-    static func connect(_ script: Script = [:], change: Change = { _ in }) async throws -> Call<Void> {
+    static func connect(_ script: StubResponses = [:], change: Change = { _ in }) async throws -> ClientCallResult<Void>
+    {
         try await call(script, change: change) { _ in }
     }
 
@@ -51,8 +52,8 @@ extension StubAPI {
 
 extension Kubeconfig {
     func withClient<Value>(
-        time: LeapTime = LeapTime(),
-        rate: RequestRate = .standard,
+        time: AutoAdvancingClock = AutoAdvancingClock(),
+        rate: RequestRateLimit = .standard,
         _ body: (KubernetesClient) async throws -> Value
     ) async throws -> Value {
         let client = try await KubernetesClient.connect(self, userAgent: "test", time: time, rate: rate, jitter: { 1 })
@@ -63,7 +64,7 @@ extension Kubeconfig {
     }
 }
 
-extension ControlError {
+extension ClusterAPIError {
     var kind: String {
         switch self {
         case .unreachable: "unreachable"

@@ -28,11 +28,11 @@ func owner(_ kind: String, _ name: String) -> String {
 extension ObjectCollector {
     init(reading objects: [(kind: String, json: String)]) throws {
         self.init()
-        for (kind, json) in objects { try scan(json) { try read(ObjectType(kind: kind), &$0, SharedParts()) } }
+        for (kind, json) in objects { try scan(json) { try read(ObjectType(kind: kind), &$0, ParseCache()) } }
     }
 }
 
-extension Tracer {
+extension WatchEventMapper {
     /// What it makes of one object of a watch.
     @discardableResult
     func sees(_ kind: String, _ json: String, gone: Bool = false) throws -> [ClusterChange] {

@@ -5,14 +5,14 @@ import NIOPosix
 enum SOCKSProxy {
     static func serve(to port: Int, _ body: (Int) async throws -> Void) async throws {
         let server = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .childChannelInitializer { $0.pipeline.addHandler(Greeter(port: port)) }
+            .childChannelInitializer { $0.pipeline.addHandler(SOCKSHandshakeHandler(port: port)) }
             .bind(host: "127.0.0.1", port: 0).get()
         defer { server.close(promise: nil) }
         try await body(server.localAddress?.port ?? 0)
     }
 
     /// Answers greeting and request, then hands everything over.
-    private final class Greeter: ChannelInboundHandler, RemovableChannelHandler, Sendable {
+    private final class SOCKSHandshakeHandler: ChannelInboundHandler, RemovableChannelHandler, Sendable {
         typealias InboundIn = ByteBuffer
         typealias OutboundOut = ByteBuffer
 
@@ -29,19 +29,21 @@ enum SOCKSProxy {
             }
             let client = context.channel
             let connection = ClientBootstrap(group: client.eventLoop)
-                .channelInitializer { $0.pipeline.addHandler(Relay(to: client)) }
+                .channelInitializer { $0.pipeline.addHandler(RelayHandler(to: client)) }
                 .connect(host: "127.0.0.1", port: port)
             let name = context.name
             connection.whenSuccess { server in
-                client.pipeline.addHandler(Relay(to: server)).flatMap { client.pipeline.removeHandler(name: name) }
-                    .whenSuccess {
-                        client.writeAndFlush(ByteBuffer(bytes: [5, 0, 0, 1, 127, 0, 0, 1, 0, 0]), promise: nil)
-                    }
+                client.pipeline.addHandler(RelayHandler(to: server)).flatMap {
+                    client.pipeline.removeHandler(name: name)
+                }
+                .whenSuccess {
+                    client.writeAndFlush(ByteBuffer(bytes: [5, 0, 0, 1, 127, 0, 0, 1, 0, 0]), promise: nil)
+                }
             }
         }
     }
 
-    private final class Relay: ChannelInboundHandler, Sendable {
+    private final class RelayHandler: ChannelInboundHandler, Sendable {
         typealias InboundIn = ByteBuffer
 
         private let other: any Channel

@@ -6,11 +6,11 @@ import Testing
 /// The counts that follow changes, against counting the whole picture anew.
 struct HealthCountsTests {
     @Test(arguments: 0..<200) func `following changes gives what a count of everything gives`(seed: UInt64) {
-        var world = RandomWorld(random: SplitMix(seed: seed))
+        var world = RandomClusterChanges(random: SplitMix(seed: seed))
         var cluster = Cluster(nodes: [])
         var counts = HealthCounts(cluster)
-        var known: [HealthReading.Subject: HealthReading] = [:]
-        var guards = Guards()
+        var known: [CurrentResourceHealth.Subject: CurrentResourceHealth] = [:]
+        var guards = NaiveBudgetSelections()
         for _ in 0..<60 {
             let change = world.change()
             guards.prepare(for: change, in: cluster)
@@ -47,7 +47,7 @@ struct HealthCountsTests {
         let pod = Pod(id: PodID(namespace: "shop", name: "a"), uid: "a", labels: ["app": "web"], workload: web)
         let cluster = Cluster(nodes: [], pods: [pod], workloads: [Workload(id: web, replicas: 3)], budgets: [budget])
         var counts = HealthCounts(cluster)
-        func kept() -> HealthReading? { counts.readings.first { $0.subject == .budget(budget.id) } }
+        func kept() -> CurrentResourceHealth? { counts.readings.first { $0.subject == .budget(budget.id) } }
         #expect(kept()?.wanted == 2)
         counts.apply(.podGone(pod.id, uid: "a"))
         #expect(kept()?.wanted == 2)
@@ -58,7 +58,7 @@ struct HealthCountsTests {
 }
 
 /// The workloads whose last pods each budget selected, found by looking at all pods after each change.
-private struct Guards {
+private struct NaiveBudgetSelections {
     private var selected: [BudgetID: [WorkloadID: Bool]] = [:]
 
     var workloads: [BudgetID: [WorkloadID]] {
@@ -93,7 +93,7 @@ private struct Guards {
     }
 }
 
-private struct RandomWorld {
+private struct RandomClusterChanges {
     var random: SplitMix
 
     mutating func change() -> ClusterChange {

@@ -30,15 +30,15 @@ struct ProbeRunnerTests {
             name: "up",
             target: .prometheus(query: "up", server: "http://p", atLeast: 1)
         )
-        let log = ProbeMemory()
-        let runner = ProbeRunner([series], prober: ScriptedProber([]), log: log, time: StepTime())
+        let log = InMemoryProbeLog()
+        let runner = ProbeRunner([series], prober: ScriptedProber([]), log: log, time: ProbeStepClock())
         try await runner.finish()
         #expect(log.id == nil)
     }
 
     /// Runs until the script is played.
-    private func run(_ answers: [ScriptedProber.Answer]) async throws -> ProbeMemory {
-        let (prober, log, interval) = (ScriptedProber(answers), ProbeMemory(), Duration.milliseconds(500))
+    private func run(_ answers: [ScriptedProber.ScriptedResult]) async throws -> InMemoryProbeLog {
+        let (prober, log, interval) = (ScriptedProber(answers), InMemoryProbeLog(), Duration.milliseconds(500))
         let probe = ProbeSettings(
             workload: "shop/web",
             name: "port",
@@ -56,16 +56,16 @@ struct ProbeRunnerTests {
 }
 
 /// Plays one answer after the other; the last one is waited for by ``played()``.
-private final class ScriptedProber: Prober {
-    enum Answer { case good, failed, missed, late }
+private final class ScriptedProber: WorkloadProber {
+    enum ScriptedResult { case good, failed, missed, late }
 
-    let time = StepTime()
-    private let answers: Mutex<[Answer]>
+    let time = ProbeStepClock()
+    private let answers: Mutex<[ScriptedResult]>
     private let end = AsyncStream<Void>.makeStream()
 
-    init(_ answers: [Answer]) { self.answers = Mutex(answers) }
+    init(_ answers: [ScriptedResult]) { self.answers = Mutex(answers) }
 
-    func look(_ probe: ProbeSettings) async throws -> ProbeLook {
+    func look(_ probe: ProbeSettings) async throws -> ProbeResult {
         let next = answers.withLock { $0.isEmpty ? nil : $0.removeFirst() }
         guard let next else {
             end.continuation.finish()
@@ -86,7 +86,7 @@ private final class ScriptedProber: Prober {
 }
 
 /// Goes on to the next moment that is slept for once the look of this one is over; so looks are one after the other.
-private final class StepTime: Timepiece {
+private final class ProbeStepClock: WallClock {
     private let moment = Mutex(at(0))
     private let turns = AsyncStream<Void>.makeStream()
 
@@ -98,27 +98,33 @@ private final class StepTime: Timepiece {
     func next() { turns.continuation.yield() }
 
     func sleep(until instant: Instant) async throws {
-        if instant.since(now) > .seconds(60) { try await HandTime().sleep(until: instant) }
+        if instant.since(now) > .seconds(60) { try await ManualClock().sleep(until: instant) }
         for await _ in turns.stream { break }
         try Task.checkCancellation()
         moment.withLock { $0 = max($0, instant) }
     }
 }
 
-private final class ProbeMemory: ProbeLog {
-    private let state = Mutex<(id: ProbeID?, spans: [Instant: ProbeSpan], looks: ProbeLooks?)>((nil, [:], nil))
+private final class InMemoryProbeLog: ProbeLog {
+    private let state = Mutex<(id: ProbeID?, spans: [Instant: ProbeUpOrDownPeriod], looks: ProbeResultCounts?)>(
+        (nil, [:], nil)
+    )
 
     var id: ProbeID? { state.withLock(\.id) }
-    var spans: [ProbeSpan] { state.withLock { $0.spans.values.sorted { $0.start < $1.start } } }
-    var looks: ProbeLooks? { state.withLock(\.looks) }
+    var spans: [ProbeUpOrDownPeriod] { state.withLock { $0.spans.values.sorted { $0.start < $1.start } } }
+    var looks: ProbeResultCounts? { state.withLock(\.looks) }
 
     func beginProbe(_ id: ProbeID, at instant: Instant) async throws -> Int64 {
         state.withLock { $0.id = id }
         return 1
     }
 
-    func extendProbe(_ session: Int64, with spans: [ProbeSpan], looks: ProbeLooks, until instant: Instant) async throws
-    {
+    func extendProbe(
+        _ session: Int64,
+        with spans: [ProbeUpOrDownPeriod],
+        looks: ProbeResultCounts,
+        until instant: Instant
+    ) async throws {
         state.withLock {
             for span in spans { $0.spans[span.start] = span }
             $0.looks = looks

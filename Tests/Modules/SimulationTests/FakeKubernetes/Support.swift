@@ -5,36 +5,36 @@ import Testing
 /// A moment to start at: 2026-11-23T06:00:00Z.
 let morning = Instant(milliseconds: 1_795_413_600_000)
 
-func node(_ name: String, cpu: String = "4") -> PracticeObject { .node(name: name, zone: "a", cpu: cpu) }
+func node(_ name: String, cpu: String = "4") -> FakeAPIObject { .node(name: name, zone: "a", cpu: cpu) }
 
 /// The Deployment shop/web.
-func web(_ replicas: Int, _ pod: PracticePod = PracticePod()) -> PracticeObject {
+func web(_ replicas: Int, _ pod: FakePodTemplate = FakePodTemplate()) -> FakeAPIObject {
     .deployment("shop", "web", replicas: replicas, pod: pod)
 }
 
 /// A settled cluster of the given objects.
-func cluster(_ objects: PracticeObject..., options: PracticeOptions = PracticeOptions()) -> PracticeCluster {
-    var cluster = PracticeCluster(seed: 1, startingAt: morning, options: options)
+func cluster(_ objects: FakeAPIObject..., options: FakeKubernetesOptions = FakeKubernetesOptions()) -> FakeKubernetes {
+    var cluster = FakeKubernetes(seed: 1, startingAt: morning, options: options)
     cluster.create(objects)
     cluster.settle()
     return cluster
 }
 
-extension PracticeCluster {
+extension FakeKubernetes {
     @discardableResult
     mutating func send(
         _ method: String,
         _ target: String,
-        _ json: JSONValue? = nil,
+        _ json: FakeAPIJSONValue? = nil,
         headers: [(String, String)] = []
-    ) -> PracticeResponse {
-        let bare = PracticeRequest(method: method, target: target, headers: headers)
-        let request = json.map { PracticeRequest(method: method, target: target, headers: headers, json: $0) } ?? bare
+    ) -> FakeAPIResponse {
+        let bare = FakeAPIRequest(method: method, target: target, headers: headers)
+        let request = json.map { FakeAPIRequest(method: method, target: target, headers: headers, json: $0) } ?? bare
         return handle(request, now: now)
     }
 
     @discardableResult
-    mutating func patch(_ target: String, _ json: JSONValue, _ format: PatchFormat = .merge) -> PracticeResponse {
+    mutating func patch(_ target: String, _ json: FakeAPIJSONValue, _ format: PatchFormat = .merge) -> FakeAPIResponse {
         send("PATCH", target, json, headers: [("Content-Type", format.rawValue)])
     }
 
@@ -42,10 +42,10 @@ extension PracticeCluster {
     mutating func evict(
         _ namespace: String,
         _ name: String,
-        options: JSONValue? = nil,
+        options: FakeAPIJSONValue? = nil,
         version: String = "policy/v1"
-    ) -> PracticeResponse {
-        var body: JSONValue = [
+    ) -> FakeAPIResponse {
+        var body: FakeAPIJSONValue = [
             "apiVersion": .string(version), "kind": "Eviction",
             "metadata": ["name": .string(name), "namespace": .string(namespace)],
         ]
@@ -54,45 +54,47 @@ extension PracticeCluster {
     }
 
     @discardableResult
-    mutating func cordon(_ node: String, _ cordoned: Bool = true) -> PracticeResponse {
+    mutating func cordon(_ node: String, _ cordoned: Bool = true) -> FakeAPIResponse {
         patch("/api/v1/nodes/\(node)", ["spec": ["unschedulable": .bool(cordoned)]], .strategic)
     }
 
     /// Lets time go on.
     mutating func pass(seconds: Double) { advance(to: now + .seconds(seconds)) }
 
-    func nodeObject(_ name: String) -> JSONValue { object(.node, ObjectKey(name: name)) ?? .null }
+    func nodeObject(_ name: String) -> FakeAPIJSONValue { object(.node, ObjectKey(name: name)) ?? .null }
 
     /// The pods of an app by name.
-    func app(_ app: String) -> [JSONValue] {
+    func app(_ app: String) -> [FakeAPIJSONValue] {
         objects(.pod).map(\.object).filter { $0["metadata", "labels", "app.kubernetes.io/name"]?.string == app }
     }
 
-    func budgetStatus(_ namespace: String, _ name: String) -> JSONValue {
+    func budgetStatus(_ namespace: String, _ name: String) -> FakeAPIJSONValue {
         object(.budget, ObjectKey(namespace: namespace, name: name))?["status"] ?? .null
     }
 
     mutating func watch(_ target: String, headers: [(String, String)] = []) throws -> WatchSubscription {
-        guard case .watch(let subscription) = send("GET", target, headers: headers).content else { throw NoWatch() }
+        guard case .watch(let subscription) = send("GET", target, headers: headers).content else {
+            throw NotAWatchError()
+        }
         return subscription
     }
 
     /// What a watch reports until now, decoded.
-    func events(_ watch: inout WatchSubscription) -> [JSONValue] {
-        poll(&watch).bytes.split(separator: UInt8(ascii: "\n")).compactMap { try? JSONValue(parsing: Array($0)) }
+    func events(_ watch: inout WatchSubscription) -> [FakeAPIJSONValue] {
+        poll(&watch).bytes.split(separator: UInt8(ascii: "\n")).compactMap { try? FakeAPIJSONValue(parsing: Array($0)) }
     }
 }
 
-struct NoWatch: Error {}
+struct NotAWatchError: Error {}
 
-extension JSONValue {
+extension FakeAPIJSONValue {
     var name: String { self["metadata", "name"]?.string ?? "" }
     var uid: String { self["metadata", "uid"]?.string ?? "" }
     var revision: String { self["metadata", "resourceVersion"]?.string ?? "" }
     var nodeName: String? { self["spec", "nodeName"]?.string }
     var isReady: Bool { condition("Ready")?["status"] == "True" }
 
-    func condition(_ type: String) -> JSONValue? {
+    func condition(_ type: String) -> FakeAPIJSONValue? {
         self["status", "conditions"]?.array?.first { $0["type"]?.string == type }
     }
 

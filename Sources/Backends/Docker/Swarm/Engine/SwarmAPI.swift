@@ -10,7 +10,7 @@ protocol SwarmAPI: Sendable {
         _ path: String,
         _ body: Data?,
         patience: Duration
-    ) async throws -> EngineAnswer
+    ) async throws -> DockerResponse
 
     func close() async
 }
@@ -20,8 +20,8 @@ extension SwarmAPI {
         _ method: HTTPRequest.Method,
         _ path: String,
         _ body: Data? = nil,
-        patience: Duration = ManagerAPI.patience
-    ) async throws -> EngineAnswer {
+        patience: Duration = SwarmManagerClient.patience
+    ) async throws -> DockerResponse {
         try await answer(to: method, path, body, patience: patience)
     }
 }

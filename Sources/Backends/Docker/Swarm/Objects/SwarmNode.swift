@@ -51,7 +51,7 @@ extension SwarmNode {
 
 /// What hosts are called: by their host names. Where several have the same, as one that has joined anew, the newest has it,
 /// and the others have a part of their id behind it.
-struct HostNames: Sendable {
+struct SwarmHostNames: Sendable {
     private var names: [String: String] = [:]
     private var ids: [String: String] = [:]
 

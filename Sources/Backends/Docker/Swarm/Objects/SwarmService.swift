@@ -42,7 +42,7 @@ struct SwarmService: Hashable, Sendable {
     /// Somebody's own rollout is under way, or has stopped half-way: another update would go on with it.
     var isInUpdate: Bool {
         ["updating", "paused", "rollback_started", "rollback_paused"].contains(updateState)
-            && !ServiceLoan.isNoted(on: spec)
+            && !TemporaryServiceChange.isNoted(on: spec)
     }
 
     /// That rollout in words, and what ends it; nil where there is none.

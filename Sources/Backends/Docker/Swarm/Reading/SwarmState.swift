@@ -9,7 +9,7 @@ struct SwarmState: Hashable, Sendable {
     /// Whether an image has a health check, as far as the manager that was asked has the image.
     var imageChecks: [String: Bool] = [:]
 
-    var hosts: HostNames { HostNames(nodes) }
+    var hosts: SwarmHostNames { SwarmHostNames(nodes) }
     var locksManagers: Bool { swarm["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue }
 
     func node(named name: String) -> SwarmNode? {
@@ -34,7 +34,9 @@ struct SwarmState: Hashable, Sendable {
         node.isResting
             || node.availability == .active
                 && services.contains { service in
-                    [ServiceLoan.homeLabel, ServiceLoan.awayLabel].contains { service.labels[$0 + node.id] != nil }
+                    [TemporaryServiceChange.homeLabel, TemporaryServiceChange.awayLabel].contains {
+                        service.labels[$0 + node.id] != nil
+                    }
                 }
     }
 }

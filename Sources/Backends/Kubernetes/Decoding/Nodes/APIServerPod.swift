@@ -13,7 +13,7 @@ struct APIServerPod: Hashable, Sendable {
     /// - Returns: nil where the pod is no API server of the cluster.
     init?(_ pod: Pod, json cursor: JSONCursor) {
         guard pod.node != nil, pod.duties?.contains(.server) == true else { return nil }
-        let containers = ContainerProgram.all(ofPodAt: cursor)
+        let containers = ContainerCommand.all(ofPodAt: cursor)
         guard let server = containers.first(where: \.servesAPI) ?? containers.first else { return }
         release = server.version
         asked = Self.flag(in: server.words)

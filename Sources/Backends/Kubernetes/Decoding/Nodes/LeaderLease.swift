@@ -17,8 +17,8 @@ struct LeaderLease: Hashable {
 
     var isElection: Bool { id.namespace == "kube-system" && Self.components.contains(id.name) }
 
-    init(json cursor: inout JSONCursor, _ shared: SharedParts) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var head = ObjectMetadata()
         var name = ""
         try cursor.object { cursor, key in
             switch key {

@@ -3,12 +3,12 @@ import ClusterModel
 extension Node {
     init(json cursor: inout JSONCursor) throws {
         var images: Set<String>?
-        try self.init(json: &cursor, SharedParts(), &images)
+        try self.init(json: &cursor, ParseCache(), &images)
     }
 
     /// - Parameter images: the names of all that it has; nil where nobody says it.
-    init(json cursor: inout JSONCursor, _ shared: SharedParts, _ images: inout Set<String>?) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, _ shared: ParseCache, _ images: inout Set<String>?) throws {
+        var head = ObjectMetadata()
         self.init(name: "", ready: false, allocatable: .zero)
         var conditions: [String: String] = [:]
         var isOthersCordon = false
@@ -19,7 +19,7 @@ extension Node {
                 try head.read(&cursor, shared)
                 // Most nodes have no such annotation, and a long record of writers.
                 if head.annotations[Node.cordonOwnerAnnotation] != nil {
-                    isOthersCordon = try CordonWriters(metadata: start).areOthers
+                    isOthersCordon = try CordonFieldManagers(metadata: start).areOthers
                 }
             case "spec": try readSpec(&cursor)
             case "status": try readStatus(&cursor, shared, &conditions, &images)
@@ -32,22 +32,33 @@ extension Node {
         labels = head.labels
         cordonOwner = unschedulable && isOthersCordon ? nil : head.annotations[Node.cordonOwnerAnnotation]
         isKeptFromScaleDown = head.annotations[Node.scaleDownAnnotation] != nil
-        let sign = ForeignWork(labels: labels, annotations: head.annotations, taints: taints, conditions: conditions)
-        let wish = head.annotations[Hold.annotation].map { Hold.work(of: $0, sign: Hold.annotation) }
+        let sign = ExternalMaintenance(
+            labels: labels,
+            annotations: head.annotations,
+            taints: taints,
+            conditions: conditions
+        )
+        let wish = head.annotations[MaintenanceHold.annotation].map {
+            MaintenanceHold.work(of: $0, sign: MaintenanceHold.annotation)
+        }
         // That an autoscaler may delete the node some day does not end the wish to keep it.
         foreignWork = sign?.isCertain == true ? sign : wish ?? sign ?? machineManager(head.annotations)
         if head.isTerminating, foreignWork?.isCertain != true {
-            foreignWork = ForeignWork(by: "somebody", sign: "its Node object is being deleted", stage: .deleting)
+            foreignWork = ExternalMaintenance(
+                by: "somebody",
+                sign: "its Node object is being deleted",
+                stage: .deleting
+            )
         }
     }
 
     static let machineAnnotation = "cluster.x-k8s.io/machine"
 
     /// Who may have cordoned the node: Cluster API does so before it replaces a machine, and leaves no other sign.
-    private func machineManager(_ annotations: Labels) -> ForeignWork? {
+    private func machineManager(_ annotations: Labels) -> ExternalMaintenance? {
         let key = Self.machineAnnotation
         guard unschedulable, cordonOwner == nil, let machine = annotations[key] else { return nil }
-        return ForeignWork(by: "Cluster API", sign: "annotation \(key)=\(machine)", stage: .maybeDeleting)
+        return ExternalMaintenance(by: "Cluster API", sign: "annotation \(key)=\(machine)", stage: .maybeDeleting)
     }
 
     private mutating func readSpec(_ cursor: inout JSONCursor) throws {
@@ -63,7 +74,7 @@ extension Node {
 
     private mutating func readStatus(
         _ cursor: inout JSONCursor,
-        _ shared: SharedParts,
+        _ shared: ParseCache,
         _ conditions: inout [String: String],
         _ images: inout Set<String>?
     ) throws {
@@ -99,10 +110,10 @@ extension Node {
 
     private mutating func readConditions(
         _ cursor: inout JSONCursor,
-        _ shared: SharedParts,
+        _ shared: ParseCache,
         _ conditions: inout [String: String]
     ) throws {
-        try Condition.each(&cursor, shared) { condition in
+        try StatusCondition.each(&cursor, shared) { condition in
             if condition.is("Ready") {
                 ready = condition.isTrue
                 notReadyMessage = ready ? nil : condition.message?.text
@@ -113,10 +124,12 @@ extension Node {
             }
             let reason = condition.reason?.text ?? ""
             if !condition.isTrue {
-                if condition.name == VoteFault.condition { voteFault = VoteFault(rawValue: reason) ?? .unhealthy }
+                if condition.name == EtcdVoteProblem.condition {
+                    voteFault = EtcdVoteProblem(rawValue: reason) ?? .unhealthy
+                }
                 return
             }
-            if reason.hasPrefix(LifecycleConditions.author) {
+            if reason.hasPrefix(NodeLifecycleConditions.author) {
                 showsMaintenance = true
             } else {
                 conditions[condition.name] = reason

@@ -3,8 +3,8 @@ import ClusterModel
 /// The required parts of a pod's `affinity`.
 struct RequiredAffinity: Hashable {
     var nodes: [NodeSelectorTerm] = []
-    var pods: [PodTerm] = []
-    var antiPods: [PodTerm] = []
+    var pods: [UnresolvedAffinityTerm] = []
+    var antiPods: [UnresolvedAffinityTerm] = []
     /// Fields that are in use and that nobody here knows.
     var unknown: [String] = []
 
@@ -33,17 +33,17 @@ struct RequiredAffinity: Hashable {
         }
     }
 
-    private mutating func pass(_ cursor: inout JSONCursor, _ key: JSONSpan) throws {
+    private mutating func pass(_ cursor: inout JSONCursor, _ key: JSONStringSlice) throws {
         if let name = try cursor.skip(key, knowing: .affinity) { unknown.append("affinity.\(name)") }
     }
 
-    private mutating func terms(_ cursor: inout JSONCursor) throws -> [PodTerm] {
-        try cursor.list { try PodTerm(json: &$0, &unknown) }
+    private mutating func terms(_ cursor: inout JSONCursor) throws -> [UnresolvedAffinityTerm] {
+        try cursor.list { try UnresolvedAffinityTerm(json: &$0, &unknown) }
     }
 }
 
 /// A term on pods, before it is known whose it is.
-struct PodTerm: Hashable {
+struct UnresolvedAffinityTerm: Hashable {
     private var term = PodAffinityTerm(selector: nil, namespaces: [], topologyKey: "")
     private var matchKeys: [String] = []
     private var mismatchKeys: [String] = []

@@ -12,7 +12,7 @@ extension Toleration {
             }
         }
         let word = fields["operator"] ?? ""
-        let order = Order(rawValue: word)
+        let order = Comparison(rawValue: word)
         if order == nil, !["", "Equal", "Exists"].contains(word) { unknown.append("tolerations.operator.\(word)") }
         self.init(
             key: fields["key"].flatMap { $0.isEmpty ? nil : $0 },

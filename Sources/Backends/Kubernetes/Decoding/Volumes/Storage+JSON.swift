@@ -2,7 +2,7 @@ import ClusterModel
 import KubernetesReleases
 
 /// A PersistentVolumeClaim.
-struct Claim: Hashable {
+struct PersistentVolumeClaim: Hashable {
     var id: ClaimID
     var volume = ""
     /// Nil where it names none.
@@ -26,8 +26,8 @@ struct Claim: Hashable {
         accessModes.isEmpty || accessModes.contains("ReadWriteMany") || id.name.hasPrefix(Self.firmwareBeginning)
     }
 
-    init(json cursor: inout JSONCursor, _ shared: SharedParts) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var head = ObjectMetadata()
         var phase = ""
         id = ClaimID(namespace: "", name: "")
         try cursor.object { cursor, key in
@@ -75,12 +75,12 @@ struct PersistentVolume: Hashable {
     /// Its kind, if some release does not mount that by itself any more.
     var removed: String?
     var isTerminating = false
-    var onlyReplica: Volume.OnlyReplica?
+    var onlyReplica: Volume.SingleReplicaLocation?
     /// Of Longhorn.
     var replicas: Int?
 
-    init(json cursor: inout JSONCursor, _ shared: SharedParts) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {
             case "metadata": try head.read(&cursor, shared, annotations: .none)
@@ -177,8 +177,8 @@ struct StorageClass: Hashable {
 
     static let defaultAnnotation = "storageclass.kubernetes.io/is-default-class"
 
-    init(json cursor: inout JSONCursor, _ shared: SharedParts) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {
             case "metadata":

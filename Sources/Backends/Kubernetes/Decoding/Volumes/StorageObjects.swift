@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Claims, volumes and storage classes, and what they mean together.
 struct StorageObjects: Sendable {
-    var claims: [ClaimID: Claim] = [:]
+    var claims: [ClaimID: PersistentVolumeClaim] = [:]
     var volumes: [String: PersistentVolume] = [:]
     var classes: [String: StorageClass] = [:]
     /// Labels by which drivers tell where a machine stands.
@@ -12,7 +12,7 @@ struct StorageObjects: Sendable {
     /// By driver: whether its volumes have to be attached to a node, as its CSIDriver says.
     var attachingDrivers: [String: Bool] = [:]
     /// That room, as far as the source holds it.
-    var pools: [PodID: StoragePool] = [:]
+    var pools: [PodID: CSIStorageCapacity] = [:]
 
     var all: [Volume] { claims.values.map(volume) }
 
@@ -25,13 +25,13 @@ struct StorageObjects: Sendable {
     }
 
     /// The claims bound to a volume.
-    func claims(on volume: String) -> [Claim] { claims.values.filter { $0.volume == volume } }
+    func claims(on volume: String) -> [PersistentVolumeClaim] { claims.values.filter { $0.volume == volume } }
 
     /// Claims that still wait; whether they wait for a pod depends on their class.
-    var pending: [Claim] { claims.values.filter { !$0.isBound } }
+    var pending: [PersistentVolumeClaim] { claims.values.filter { !$0.isBound } }
 
     /// What the scheduler's volume plugins see in a claim.
-    func volume(_ claim: Claim) -> Volume {
+    func volume(_ claim: PersistentVolumeClaim) -> Volume {
         if claim.isEphemeral { return nextVolume(like: claim) }
         var volume = Volume(claim: claim.id, binding: binding(of: claim))
         volume.isForOnePod = claim.accessModes.contains("ReadWriteOncePod")
@@ -67,7 +67,7 @@ struct StorageObjects: Sendable {
     ]
 
     /// What the pod's successor gets in its place, wherever its class makes volumes.
-    private func nextVolume(like claim: Claim) -> Volume {
+    private func nextVolume(like claim: PersistentVolumeClaim) -> Volume {
         let storageClass = storageClass(of: claim)
         var volume = Volume(
             claim: claim.id,
@@ -80,7 +80,7 @@ struct StorageObjects: Sendable {
     }
 
     /// A claim whose volume is gone, or that is deleted before it has one, lets no new pod in.
-    private func binding(of claim: Claim) -> Volume.Binding {
+    private func binding(of claim: PersistentVolumeClaim) -> Volume.Binding {
         if claim.isBound {
             let isGone = !volumes.isEmpty && volumes[claim.volume] == nil
             return isGone ? .unbound : .bound(volume: claim.volume)
@@ -89,7 +89,7 @@ struct StorageObjects: Sendable {
         return claim.volume.isEmpty && storageClass(of: claim)?.waitsForPod ?? false ? .waitsForPod : .unbound
     }
 
-    func storageClass(of claim: Claim) -> StorageClass? {
+    func storageClass(of claim: PersistentVolumeClaim) -> StorageClass? {
         guard let name = claim.storageClass else { return classes.values.first(where: \.isDefault) }
         return classes[name]
     }

@@ -1,22 +1,22 @@
 import ClusterModel
 
 /// A Deployment, ReplicaSet, StatefulSet, DaemonSet, ReplicationController or Job.
-struct Controller: Hashable {
+struct WorkloadController: Hashable {
     var workload: Workload
     var owner: OwnerReference?
     /// What it makes pods from; nil for kinds that make none themselves, and for DaemonSets, whose pods never move.
     var template: PodTemplate?
     /// Of a StatefulSet.
-    var revisions = Revisions()
+    var revisions = StatefulSetRevisions()
     /// Its rollout starts the new pod before the old one ends, and nobody has said how it is to move.
     private var mayStartFirst = false
     /// Why a pod of it that leaves now would not come back, or would come back to where it was.
-    private var hindrance: Caveat?
-    private var limitOfIndex: IndexLimit?
+    private var hindrance: EvictionRisk?
+    private var limitOfIndex: JobIndexFailureLimit?
 
-    init(kind: String, json cursor: inout JSONCursor, _ shared: SharedParts = SharedParts()) throws {
-        var head = ObjectHead()
-        var state = ControllerState(kind)
+    init(kind: String, json cursor: inout JSONCursor, _ shared: ParseCache = ParseCache()) throws {
+        var head = ObjectMetadata()
+        var state = WorkloadControllerState(kind)
         let annotations = Self.annotations(of: kind)
         try cursor.object { cursor, key in
             switch key {
@@ -29,11 +29,11 @@ struct Controller: Hashable {
         self.init(head, state)
     }
 
-    private init(_ head: ObjectHead, _ state: ControllerState) {
+    private init(_ head: ObjectMetadata, _ state: WorkloadControllerState) {
         let id = WorkloadID(kind: state.kind, namespace: head.home, name: head.name)
         let wanted = id.keepsReplicas ? state.replicas ?? 1 : nil
         workload = Workload(id: id, replicas: wanted, minReadySeconds: state.minReadySeconds)
-        if let lock = head.annotations[NodeLock.annotation] { workload.lockedNodes = NodeLock.nodes(in: lock) }
+        if let lock = head.annotations[KuredLock.annotation] { workload.lockedNodes = KuredLock.nodes(in: lock) }
         let canStartFirst = state.surges && wanted == 1
         let wish = head.annotations[Workload.moveAnnotation]
         workload.startsFirst = canStartFirst && wish == Workload.startFirst
@@ -54,9 +54,9 @@ struct Controller: Hashable {
         }
     }
 
-    private static func annotations(of kind: String) -> ObjectHead.Annotations {
+    private static func annotations(of kind: String) -> ObjectMetadata.AnnotationFilter {
         switch kind {
-        case "DaemonSet": .one(NodeLock.annotation)
+        case "DaemonSet": .one(KuredLock.annotation)
         case "Deployment": .those([Workload.moveAnnotation] + syncAnnotations)
         default: .none
         }
@@ -64,7 +64,7 @@ struct Controller: Hashable {
 
     /// Argo CD takes changes back that are not in Git, and the rollout with them (argo-cd#28769, argo-helm#3654). Flux may be set up
     /// to do so, too.
-    private static func isSynced(_ head: ObjectHead) -> Bool {
+    private static func isSynced(_ head: ObjectMetadata) -> Bool {
         syncAnnotations.contains { head.annotations[$0] != nil } || syncLabels.contains { head.labels[$0] != nil }
     }
 
@@ -85,7 +85,7 @@ struct Controller: Hashable {
     /// Why a pod of it had better stay where it is.
     ///
     /// - Parameter failures: how many pods of the same index of a Job have failed.
-    func reasonToStay(after failures: Int) -> Caveat? {
+    func reasonToStay(after failures: Int) -> EvictionRisk? {
         hindrance ?? limitOfIndex.flatMap { failures < $0.failures ? nil : $0.hindrance }
     }
 

@@ -2,10 +2,10 @@ import ClusterModel
 
 extension DisruptionBudget {
     /// - Parameter isBeta: read as `policy/v1beta1`, where an empty selector selects nothing.
-    init(json cursor: inout JSONCursor, isBeta: Bool, _ shared: SharedParts = SharedParts()) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, isBeta: Bool, _ shared: ParseCache = ParseCache()) throws {
+        var head = ObjectMetadata()
         self.init(id: BudgetID(namespace: "", name: ""), selector: nil, rule: .minAvailable(.count(1)))
-        var counted = CountedBudget()
+        var counted = RawPDBStatus()
         try cursor.object { cursor, key in
             switch key {
             case "metadata": try head.read(&cursor, shared, annotations: .none)
@@ -17,7 +17,7 @@ extension DisruptionBudget {
         id = head.id
         if isBeta, selector?.isEmpty == true { selector = nil }
         status = counted.status(generation: head.generation)
-        keeper = Keeper(of: selector)
+        keeper = ManagingOperator(of: selector)
         owner = head.owner
     }
 
@@ -47,7 +47,7 @@ extension DisruptionBudget {
 }
 
 /// The status of a budget as it is written.
-private struct CountedBudget {
+private struct RawPDBStatus {
     private var numbers: [String: Int] = [:]
     private var hasFailed = false
 
@@ -59,7 +59,7 @@ private struct CountedBudget {
             case "observedGeneration": numbers[key.text] = try cursor.integer()
             case "conditions":
                 // The controller could not count the pods, and never states an observedGeneration.
-                try Condition.each(&cursor) { condition in
+                try StatusCondition.each(&cursor) { condition in
                     guard condition.is("DisruptionAllowed") else { return }
                     hasFailed = !condition.isTrue && condition.reason?.is("SyncFailed") ?? false
                 }

@@ -6,8 +6,8 @@ struct PodGroup: Hashable {
     /// When one of its pods goes, all of them do.
     var stopsTogether = false
 
-    init(json cursor: inout JSONCursor, _ shared: SharedParts) throws {
-        var head = ObjectHead()
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {
             case "metadata": try head.read(&cursor, shared, annotations: .none)

@@ -6,13 +6,13 @@ import Planning
 
 /// The checks of `plan --ssh`: the login to every machine, and the playbook's preflight there.
 struct PlanPreflight: Sendable {
-    private let access: SSHAccess
+    private let access: SSHAccessResolver
     private let become: SSHSettings.Become
     private let sudoPassword: String?
     private let asksNeeded: Bool
 
     /// - Parameter asksNeeded: false where the nodes have answered the playbook's `needed` already.
-    init(_ access: SSHAccess, become: SSHSettings.Become, sudoPassword: String?, asksNeeded: Bool) {
+    init(_ access: SSHAccessResolver, become: SSHSettings.Become, sudoPassword: String?, asksNeeded: Bool) {
         (self.access, self.become, self.sudoPassword, self.asksNeeded) = (access, become, sudoPassword, asksNeeded)
     }
 
@@ -21,12 +21,16 @@ struct PlanPreflight: Sendable {
     /// - Parameters:
     ///   - draft: the plan without these checks. It says which control-plane node is the first.
     ///   - playbook: without one, only the login and sudo are tried.
-    func check(_ draft: Plan, _ playbook: ChosenPlaybook?, in cluster: Cluster) async throws -> MachineFindings {
+    func check(_ draft: Plan, _ playbook: ChosenPlaybook?, in cluster: Cluster) async throws -> MachinePreflightFindings
+    {
         var everything = draft
         everything.waves = Self.waves(of: draft, in: cluster)
-        let login = Playbook(name: "login", stages: [PlaybookStage(steps: [PlaybookStep(name: "login", run: "true")])])
-        let work = playbook?.work ?? PlannedWork(playbook: login, inputs: [:])
-        let machines = try await PlanMachines(
+        let login = Playbook(
+            name: "login",
+            stages: [PlaybookStepsForRoles(steps: [PlaybookStep(name: "login", run: "true")])]
+        )
+        let work = playbook?.work ?? PlaybookWithInputs(playbook: login, inputs: [:])
+        let machines = try await PlannedNodeSSHAccess(
             everything,
             work,
             in: cluster,
@@ -46,11 +50,11 @@ struct PlanPreflight: Sendable {
         await shell.close()
         for (node, reason) in refusals {
             let fix = "correct the login, then plan again; `evenkeel doctor --ssh` tests it"
-            results[node] = PreflightResult(
+            results[node] = PlaybookPreflightResult(
                 .init(.unknown, code: "ssh", "the machine was not checked: \(reason)", fix: fix)
             )
         }
-        return MachineFindings(results, of: work.playbook, in: cluster)
+        return MachinePreflightFindings(results, of: work.playbook, in: cluster)
     }
 
     /// One wave for each version, with every node that the plan is meant for and that may answer.
@@ -58,7 +62,7 @@ struct PlanPreflight: Sendable {
         let planned = draft.nodes
         let rank = Dictionary(uniqueKeysWithValues: zip(planned, 0...))
         let hops =
-            VersionPath(of: draft.campaign, in: cluster)?.hops.map { (Optional($0.version), $0.nodes) }
+            UpgradePath(of: draft.campaign, in: cluster)?.hops.map { (Optional($0.version), $0.nodes) }
             ?? [(nil, cluster.nodes.filter(draft.campaign.includes).map(\.name))]
         return hops.enumerated().map { index, hop in
             // A node that is not Ready is an obstacle already, or it is replaced because its machine is dead.

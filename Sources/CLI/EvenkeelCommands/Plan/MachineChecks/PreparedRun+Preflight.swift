@@ -30,11 +30,11 @@ extension PreparedRun {
             asksNeeded: hasChecks,
             keepsUploads: true
         )
-        let now = SystemTime().now
-        let findings = MachineFindings(results, of: playbook, in: cluster).findings.filter {
+        let now = MonotonicWallClock().now
+        let findings = MachinePreflightFindings(results, of: playbook, in: cluster).findings.filter {
             !plan.policy.waives(machineFinding: $0, at: now)
         }
-        if !findings.isEmpty { Console.note(MachineFindingList(findings).text) }
+        if !findings.isEmpty { Console.note(MachineFindingsRenderer(findings).text) }
         let obstacles = Dictionary(grouping: findings.filter { $0.severity == .obstacle }) { $0.node ?? "" }
         if obstacles.isEmpty { return [:] }
         let isAnyLeft = results.contains { !$0.value.isIdle && obstacles[$0.key] == nil }
@@ -43,9 +43,9 @@ extension PreparedRun {
     }
 
     /// Its one line has the first cause, because a hook or a log may get only this line.
-    private static func refusal(_ obstacles: [String: [Finding]]) -> CommandFailure {
+    private static func refusal(_ obstacles: [String: [Finding]]) -> CommandError {
         let first = obstacles.min { $0.key < $1.key }.map { "\($0.key): \($0.value[0].message)" } ?? ""
-        return CommandFailure(
+        return CommandError(
             "the run has not begun, as \(obstacles.count.counted("machine")) did not pass the checks (\(first)): "
                 + "no node was cordoned; correct this and start again",
             code: .nothingPlanned

@@ -8,8 +8,8 @@ struct FindingGroup {
     var first: Finding { findings[0] }
 
     /// In the order in which they are told.
-    static func all(_ findings: [Finding], by cause: (Finding) -> Cause) -> [FindingGroup] {
-        var places: [Cause: Int] = [:]
+    static func all(_ findings: [Finding], by cause: (Finding) -> GroupingKey) -> [FindingGroup] {
+        var places: [GroupingKey: Int] = [:]
         var groups: [FindingGroup] = []
         for finding in findings {
             let cause = cause(finding)
@@ -23,11 +23,11 @@ struct FindingGroup {
         return groups
     }
 
-    struct Cause: Hashable {
+    struct GroupingKey: Hashable {
         var rule: Finding.Rule
         var severity: Finding.Severity
-        var fix: Message = ""
-        var subject: Message = ""
+        var fix: LocalizableMessage = ""
+        var subject: LocalizableMessage = ""
     }
 
     var nodes: Set<String> { Set(findings.compactMap(\.node)) }
@@ -39,7 +39,7 @@ struct FindingGroup {
     }
 
     /// The same with how long each is down, if that is known: `shop/db for 2 min to 13 min`.
-    func timedSubjects(_ style: ScreenStyle) -> [String] {
+    func timedSubjects(_ style: TextLayoutOptions) -> [String] {
         var seen: Set<String> = []
         return zip(findings, names).filter { seen.insert($1).inserted }.map { finding, name in
             finding.outage.map { "\(name) \(style.say($0))" } ?? name
@@ -74,7 +74,7 @@ struct FindingGroup {
     }
 
     /// One of them in its own words; several in those of their rule.
-    func headline(in terms: Terms) -> Message {
+    func headline(in terms: OrchestratorWording) -> LocalizableMessage {
         let count = subjects.count
         let others = count - 1
         if others == 0 { return first.problem }
@@ -100,7 +100,7 @@ struct FindingGroup {
 
     /// Those for which the same is true, with the same numbers, in the order in which they are told.
     var byReason: [FindingGroup] {
-        Self.all(findings) { Cause(rule: $0.rule, severity: $0.severity, subject: $0.reason) }
+        Self.all(findings) { GroupingKey(rule: $0.rule, severity: $0.severity, subject: $0.reason) }
     }
 
     /// Whether the headline leaves open what is wrong with each of them, and what a fix is about.
@@ -112,7 +112,7 @@ struct FindingGroup {
     var others: FindingGroup { FindingGroup(findings: Array(findings.dropFirst())) }
 
     /// What mends all of them.
-    var fix: Message { subjects.count == 1 ? first.advice : first.likeFix }
+    var fix: LocalizableMessage { subjects.count == 1 ? first.advice : first.likeFix }
 }
 
 extension Finding {
@@ -132,11 +132,13 @@ extension Finding {
     }
 
     /// What is wrong, and what mends it, in words that are the same for every node to which it applies.
-    var likeMessage: Message { node.map { problem.replacing($0, with: "NODE") } ?? problem }
-    var likeFix: Message { node.map { advice.replacing($0, with: "NODE") } ?? advice }
+    var likeMessage: LocalizableMessage { node.map { problem.replacing($0, with: "NODE") } ?? problem }
+    var likeFix: LocalizableMessage { node.map { advice.replacing($0, with: "NODE") } ?? advice }
 
     /// What is wrong, without whom it is about.
-    fileprivate var reason: Message { pod.map { likeMessage.replacing("\($0)", with: "NODE") } ?? likeMessage }
+    fileprivate var reason: LocalizableMessage {
+        pod.map { likeMessage.replacing("\($0)", with: "NODE") } ?? likeMessage
+    }
 
     /// Somebody has answered for what would keep its node in service.
     var isWaived: Bool { severity != .obstacle && subject != nil && rule.isWaivable }

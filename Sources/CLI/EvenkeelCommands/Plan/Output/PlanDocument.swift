@@ -22,9 +22,9 @@ struct PlanDocument: Encodable {
     func write(to file: String) throws {
         var text = try text
         text += "\n"
-        do { try ChosenFile(file).write(Data(text.utf8)) } catch {
+        do { try UserOutputFile(file).write(Data(text.utf8)) } catch {
             DebugLog.dropped(error)
-            throw Objection(
+            throw UserError(
                 "--save \(file): cannot be written: name a file in a folder that is there and is yours"
             )
         }
@@ -33,7 +33,7 @@ struct PlanDocument: Encodable {
 
 extension PlanDocument {
     /// The same without the moves of its waves.
-    private struct Outline: Encodable {
+    private struct DocumentWithoutMoves: Encodable {
         var document: PlanDocument
 
         func encode(to encoder: any Encoder) throws {
@@ -48,7 +48,7 @@ extension PlanDocument {
     /// in their places afterwards.
     var text: String {
         get throws {
-            let lines = try Console.json(Outline(document: self)).utf8
+            let lines = try Console.json(DocumentWithoutMoves(document: self)).utf8
                 .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
             // Each key stands in a line of its own, as no value has a line break in it.
             let places = lines.indices.filter { lines[$0].elementsEqual("      \"moves\" : [".utf8) }
@@ -75,7 +75,7 @@ extension PlanDocument {
     private static let lengthOfMove = 160
 
     /// Piece by piece: an interpolation would make a dozen strings for each move.
-    private static func add(_ moves: [Move], to text: inout String) {
+    private static func add(_ moves: [PlannedMove], to text: inout String) {
         for (index, move) in moves.enumerated() {
             text += "        {\n          \"from\" : \""
             text += move.from
@@ -104,15 +104,15 @@ extension String {
 /// What a plan file holds for people; programs that read the plan ignore it. Keys without a value are left out.
 struct PlanNotes: Codable {
     /// What the plan is expected to cost; nil without objectives.
-    var objectives: [ExpectedBudget]?
+    var objectives: [ErrorBudgetForecast]?
     /// In which maintenance windows the waves lie if the run begins at once; nil if maintenance is always allowed.
     var windows: [PlannedWindow]?
     /// What a replacement gets from the node whose place it takes: `label pool=gpu`.
     var inherited: [String]?
     /// What moves of pods to emptier nodes bring after the last wave; nil where none are to be.
-    var rebalance: Rebalance?
+    var rebalance: RebalanceSummary?
     /// What the cluster's people call things; nil for the words of Kubernetes.
-    var terms: Terms?
+    var terms: OrchestratorWording?
     /// The options by which the run reaches the same cluster, as they were typed.
     var runOptions: [String]?
     /// Whether the machines were checked over SSH; nil in plans of earlier releases.
@@ -146,13 +146,13 @@ extension PlanNotes {
     ///   - runOptions: as they were typed.
     init(
         on plan: Plan,
-        _ settings: SiteSettings,
+        _ settings: Settings,
         in cluster: Cluster,
         _ estimates: DurationEstimates,
         measured: DurationEstimates,
         runOptions: [String]
     ) throws {
-        let objectives = ExpectedBudget.of(plan, settings, on: cluster, measured)
+        let objectives = ErrorBudgetForecast.of(plan, settings, on: cluster, measured)
         self.objectives = objectives.isEmpty ? nil : objectives
         windows = try PlannedWindow.all(plan, settings, on: cluster, estimates)
         if case .replace(let name, let heir?) = plan.campaign.purpose, !plan.waves.isEmpty {
@@ -160,8 +160,8 @@ extension PlanNotes {
                 cluster.node(heir).map { cluster.inheritance(of: node).missing(on: $0).lines }
             }
         }
-        if plan.policy.rebalance, !plan.waves.isEmpty { rebalance = Rebalance(after: plan, in: cluster) }
-        terms = cluster.terms == Terms() ? nil : cluster.terms
+        if plan.policy.rebalance, !plan.waves.isEmpty { rebalance = RebalanceSummary(after: plan, in: cluster) }
+        terms = cluster.terms == OrchestratorWording() ? nil : cluster.terms
         self.runOptions = runOptions.isEmpty ? nil : runOptions
         proven = plan.fingerprint
     }
@@ -188,19 +188,19 @@ extension Plan {
     }
 }
 
-extension ExpectedBudget {
+extension ErrorBudgetForecast {
     /// Of every objective that stands for a workload of the cluster.
     static func of(
         _ plan: Plan,
-        _ settings: SiteSettings,
+        _ settings: Settings,
         on cluster: Cluster,
         _ estimates: DurationEstimates
-    ) -> [ExpectedBudget] {
+    ) -> [ErrorBudgetForecast] {
         if settings.objectives.isEmpty { return [] }
         let forecast = PlanForecast(plan, on: cluster, estimates)
         let labels = cluster.labelsOfWorkloads
         return settings.objectives.compactMap {
-            ExpectedBudget(NamedObjective($0, labels: labels), forecast, in: cluster)
+            ErrorBudgetForecast(NamedObjective($0, labels: labels), forecast, in: cluster)
         }
     }
 }

@@ -9,7 +9,7 @@ extension PlannedWindow {
     /// maintenance is always allowed, or nothing is planned.
     static func all(
         _ plan: Plan,
-        _ settings: SiteSettings,
+        _ settings: Settings,
         on cluster: Cluster,
         _ estimates: DurationEstimates
     ) throws -> [PlannedWindow]? {

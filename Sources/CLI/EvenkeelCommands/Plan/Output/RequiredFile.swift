@@ -35,7 +35,7 @@ struct RequiredFile: Codable, Hashable, Comparable, Sendable {
 
 extension [RequiredFile] {
     /// The list of what to carry in. If the site has everything, only `--verbose` shows the list.
-    func lines(_ style: ScreenStyle) -> [String] {
+    func lines(_ style: TextLayoutOptions) -> [String] {
         if isEmpty { return [] }
         let missing = count { !$0.missingOn.isEmpty }
         if missing == 0, !style.isVerbose {

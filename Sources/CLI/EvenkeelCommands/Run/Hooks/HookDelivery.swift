@@ -7,7 +7,7 @@ import Support
 
 /// Brings one message to one hook.
 struct HookDelivery: Sendable {
-    let time: any Timepiece
+    let time: any WallClock
     let authorities: String?
     let note: @Sendable (String) -> Void
 
@@ -53,14 +53,14 @@ struct HookDelivery: Sendable {
                     logLabel: HTTPLogLabel("hook")
                 )
                 let proxy = URL(string: url).flatMap {
-                    WebProxy.named(for: $0, in: ProcessInfo.processInfo.environment)
+                    HTTPProxyResolver.named(for: $0, in: ProcessInfo.processInfo.environment)
                 }
                 let client = HTTPClient(.asking(trusting: authorities, by: proxy))
                 let answer = try await client.exchange(request)
                 return answer.status < 300 ? nil : "\(url.urlOfServer) answers \(answer.status)"
             }
         } catch {
-            guard case .webhook(let url) = hook.target, let trouble = ConnectionTrouble(error, to: url.urlOfServer)
+            guard case .webhook(let url) = hook.target, let trouble = ConnectionErrorMessage(error, to: url.urlOfServer)
             else {
                 return "\(error)"
             }

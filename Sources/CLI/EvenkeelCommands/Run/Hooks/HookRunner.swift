@@ -40,17 +40,17 @@ struct HookRunner: Sendable {
         }
 
         /// Adds what came of the run.
-        fileprivate mutating func add(_ ending: Ending) {
+        fileprivate mutating func add(_ ending: RunResult) {
             (nodesDone, nodesTotal) = (ending.nodesDone, ending.nodesTotal)
             (secondsDown, next) = (ending.secondsDown, ending.next)
-            let down = DurationLabel.text(.seconds(ending.secondsDown))
+            let down = DurationFormatter.text(.seconds(ending.secondsDown))
             text += "; \(ending.nodesDone) of \(ending.nodesTotal) nodes are done, and workloads were down for \(down)"
             if let next { text += "; next: `\(next)`" }
         }
     }
 
     /// What came of a run that has ended or halted.
-    struct Ending: Sendable {
+    struct RunResult: Sendable {
         var nodesDone: Int
         var nodesTotal: Int
         /// Summed over the workloads.
@@ -63,12 +63,12 @@ struct HookRunner: Sendable {
     private static let limit: Duration = .seconds(120)
 
     private let run: RunRecord
-    private let waves: PlannedWaves
-    private let time: any Timepiece
+    private let waves: PlannedWaveTracker
+    private let time: any WallClock
     private let patience: (@Sendable () async -> Void)?
     private let note: @Sendable (String) -> Void
     /// One for each hook, so that a receiver that hangs does not hold up the others.
-    private let outboxes: [(moments: Set<HookSettings.Moment>, box: Outbox<Message>)]
+    private let outboxes: [(moments: Set<HookSettings.Trigger>, box: MessageOutbox<Message>)]
 
     /// - Parameters:
     ///   - waves: those of the plan.
@@ -78,10 +78,10 @@ struct HookRunner: Sendable {
     init(
         _ hooks: [HookSettings],
         run: RunRecord,
-        waves: PlannedWaves = PlannedWaves([]),
-        time: any Timepiece,
+        waves: PlannedWaveTracker = PlannedWaveTracker([]),
+        time: any WallClock,
         authorities: String? = nil,
-        ending: @escaping @Sendable (_ isOver: Bool) async -> Ending? = { _ in nil },
+        ending: @escaping @Sendable (_ isOver: Bool) async -> RunResult? = { _ in nil },
         note: @escaping @Sendable (String) -> Void,
         patience: (@Sendable () async -> Void)? = nil
     ) {
@@ -91,7 +91,7 @@ struct HookRunner: Sendable {
         outboxes = hooks.map { hook in
             (
                 moments: hook.moments,
-                box: Outbox(time: time) { message in
+                box: MessageOutbox(time: time) { message in
                     var message = message
                     if let isOver = message.endsRun, let end = await ending(isOver) { message.add(end) }
                     await delivery.deliver(message, to: hook)
@@ -101,19 +101,19 @@ struct HookRunner: Sendable {
     }
 
     /// Takes news from anywhere and returns at once.
-    func tell(_ news: RunNews) {
+    func tell(_ news: RunUpdate) {
         guard !outboxes.isEmpty, case .event(let event, let instant) = news else { return }
         for event in waves.news(of: event) { tell(of: event, at: instant) }
     }
 
-    private func tell(of event: Event, at instant: Instant) {
+    private func tell(of event: RunEvent, at instant: Instant) {
         guard let moment = event.moment else { return }
         var message = Message(
             event: moment.rawValue,
             run: run.id,
             cluster: run.cluster,
             at: "\(instant)",
-            text: RunLines().texts(for: event).first ?? moment.rawValue
+            text: RunLogFormatter().texts(for: event).first ?? moment.rawValue
         )
         message.node = event.node
         switch event {
@@ -128,7 +128,13 @@ struct HookRunner: Sendable {
     func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         if outboxes.isEmpty { return try await body() }
         defer { for (_, box) in outboxes { nameLost(box.left) } }
-        return try await Outbox.during(outboxes.map { $0.box }, time: time, limit: Self.limit, patience: patience, body)
+        return try await MessageOutbox.during(
+            outboxes.map { $0.box },
+            time: time,
+            limit: Self.limit,
+            patience: patience,
+            body
+        )
     }
 
     private func nameLost(_ messages: [Message]) {
@@ -142,7 +148,7 @@ struct HookRunner: Sendable {
 extension HookRunner.Message {
     /// False where the run has halted, and true where it is over for good; nil for any other message.
     fileprivate var endsRun: Bool? {
-        switch HookSettings.Moment(rawValue: event) {
+        switch HookSettings.Trigger(rawValue: event) {
         case .halted: false
         case .aborted, .finished: true
         default: nil
@@ -150,9 +156,9 @@ extension HookRunner.Message {
     }
 }
 
-extension Event {
+extension RunEvent {
     /// What a hook may ask to be told of.
-    fileprivate var moment: HookSettings.Moment? {
+    fileprivate var moment: HookSettings.Trigger? {
         switch self {
         case .takenUp: .started
         case .waveAdmitted: .waveStarted

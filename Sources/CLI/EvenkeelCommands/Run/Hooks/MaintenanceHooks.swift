@@ -11,14 +11,14 @@ struct MaintenanceHooks: Sendable {
 
     /// - Parameter note: tells a person at the terminal, or the log.
     init(
-        _ settings: SiteSettings,
+        _ settings: Settings,
         cluster: String,
-        time: some Timepiece,
+        time: some WallClock,
         note: @escaping @Sendable (String) -> Void
     ) {
         hooks = settings.hooks.enumerated().map { index, hook in
             let earlier = settings.hooks[..<index].count { $0.target == hook.target }
-            return ("\(PlanSource.digest(of: hook.target.identity).prefix(12))-\(earlier)", hook)
+            return ("\(LoadedPlan.digest(of: hook.target.identity).prefix(12))-\(earlier)", hook)
         }
         delivery = HookDelivery(time: time, authorities: settings.ca, note: note)
         self.cluster = cluster
@@ -30,7 +30,7 @@ struct MaintenanceHooks: Sendable {
     }
 
     /// - Returns: whether the hook has taken the notice.
-    func deliver(_ notice: MaintenanceNotice, to key: String) async -> Bool {
+    func deliver(_ notice: PendingHookNotification, to key: String) async -> Bool {
         guard let hook = hooks.first(where: { $0.key == key }) else { return false }
         var message = HookRunner.Message(
             event: notice.event,

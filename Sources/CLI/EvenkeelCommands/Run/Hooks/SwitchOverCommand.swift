@@ -3,9 +3,9 @@ import Config
 import Execution
 import Monitoring
 
-extension SwitchOverSettings {
+extension DatabaseSwitchoverSettings {
     /// Runs the site's command for a pod that leads.
-    var switchOver: SwitchOver {
+    var switchOver: PrimarySwitchover {
         { leader, successor in
             let variables = [
                 "NAMESPACE": leader.id.namespace, "POD": leader.id.name, "WORKLOAD": leader.workload?.name ?? "",

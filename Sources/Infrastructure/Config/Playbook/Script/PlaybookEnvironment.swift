@@ -1,7 +1,7 @@
 /// What every script is told about its node and its run, apart from the playbook's inputs.
 package struct PlaybookEnvironment: Hashable, Sendable {
     package var node: String
-    package var role: PlaybookRole
+    package var role: PlaybookNodeRole
     /// The node's version before, as `v1.35.4`; empty where the campaign is no upgrade.
     package var fromVersion: String
     /// The version the node is to have; empty where the campaign is no upgrade.
@@ -12,7 +12,7 @@ package struct PlaybookEnvironment: Hashable, Sendable {
 
     package init(
         node: String,
-        role: PlaybookRole,
+        role: PlaybookNodeRole,
         fromVersion: String = "",
         targetVersion: String = "",
         runID: String

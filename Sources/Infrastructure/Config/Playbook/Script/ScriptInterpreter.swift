@@ -28,9 +28,10 @@ package struct ScriptInterpreter: Hashable, Sendable {
     /// The shell words that run `script`. A shell stops at the first error. Any other program reads the script from a
     /// descriptor, so that no file is written and its standard input stays empty.
     func command(running script: String) -> String {
-        let program = words == ["sh"] ? "sh" : words.map(PlaybookScript.quoted).joined(separator: " ")
-        if isShell { return "\(program) -ec \(PlaybookScript.quoted(script))" }
-        return #"sh -c 'printf %s "$0" | "$@" /dev/fd/3 3<&0 </dev/null' \#(PlaybookScript.quoted(script)) \#(program)"#
+        let program = words == ["sh"] ? "sh" : words.map(RemoteScriptRenderer.quoted).joined(separator: " ")
+        if isShell { return "\(program) -ec \(RemoteScriptRenderer.quoted(script))" }
+        return
+            #"sh -c 'printf %s "$0" | "$@" /dev/fd/3 3<&0 </dev/null' \#(RemoteScriptRenderer.quoted(script)) \#(program)"#
     }
 
     private static func baseName(_ path: String) -> String { path.split(separator: "/").last.map(String.init) ?? path }

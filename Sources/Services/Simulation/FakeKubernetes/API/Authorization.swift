@@ -1,11 +1,11 @@
 /// Who may do what: with a token everybody asks as its administrator, or as somebody who may do nothing. A server that has just
 /// started knows no roles, and lets nobody do anything.
-extension PracticeCluster {
-    func admit(_ request: PracticeRequest, _ route: Route) throws(Refusal) {
+extension FakeKubernetes {
+    func admit(_ request: FakeAPIRequest, _ route: FakeAPIEndpoint) throws(FakeAPIStatusError) {
         if let token = options.bearerToken {
             switch request.header("Authorization") {
             case "Bearer \(token)": break
-            case "Bearer \(PracticeOptions.powerlessToken)": try refuse("practice-powerless", request, route)
+            case "Bearer \(FakeKubernetesOptions.powerlessToken)": try refuse("practice-powerless", request, route)
             default: throw .unauthorized
             }
         }
@@ -15,7 +15,8 @@ extension PracticeCluster {
         if let start = faults.rolesKnownFrom, now < start { try refuse("practice", request, route) }
     }
 
-    private func refuse(_ user: String, _ request: PracticeRequest, _ route: Route) throws(Refusal) {
+    private func refuse(_ user: String, _ request: FakeAPIRequest, _ route: FakeAPIEndpoint) throws(FakeAPIStatusError)
+    {
         switch route {
         case .collection(let kind, let namespace):
             let verb = request.method == "POST" ? "create" : request.flag("watch") ? "watch" : "list"
@@ -30,7 +31,7 @@ extension PracticeCluster {
     }
 }
 
-extension Refusal {
+extension FakeAPIStatusError {
     /// The rule that is missing: the verb, the resource, its group and where.
     fileprivate static func forbidden(
         _ user: String,
@@ -39,13 +40,13 @@ extension Refusal {
         _ subresource: String? = nil,
         name: String? = nil,
         in namespace: String?
-    ) -> Refusal {
+    ) -> FakeAPIStatusError {
         let resource = kind.plural + (subresource.map { "/\($0)" } ?? "")
         let subject = name.map { "\(kind.qualifiedPlural) \"\($0)\"" } ?? kind.qualifiedPlural
         let place = namespace.map { "in the namespace \"\($0)\"" } ?? "at the cluster scope"
-        var details: JSONValue = name.map { Self.details(kind, $0) } ?? ["kind": .string(kind.plural)]
+        var details: FakeAPIJSONValue = name.map { Self.details(kind, $0) } ?? ["kind": .string(kind.plural)]
         if name == nil, !kind.group.isEmpty { details["group"] = .string(kind.group) }
-        return Refusal(
+        return FakeAPIStatusError(
             403,
             "Forbidden",
             "\(subject) is forbidden: User \"\(user)\" cannot \(verb) resource \"\(resource)\" "

@@ -1,10 +1,10 @@
 /// Create.
-extension PracticeCluster {
+extension FakeKubernetes {
     mutating func create(
         _ kind: ResourceKind,
         _ namespace: String?,
-        _ request: PracticeRequest
-    ) throws(Refusal) -> PracticeResponse {
+        _ request: FakeAPIRequest
+    ) throws(FakeAPIStatusError) -> FakeAPIResponse {
         let (key, object) = try placed(kind, namespace, try Self.body(request))
         try refuseInTerminatingNamespace(key, kind)
         guard store[kind, key] == nil else { throw .exists(kind, key.name) }
@@ -20,8 +20,8 @@ extension PracticeCluster {
     private mutating func placed(
         _ kind: ResourceKind,
         _ namespace: String?,
-        _ object: JSONValue
-    ) throws(Refusal) -> (key: ObjectKey, object: JSONValue) {
+        _ object: FakeAPIJSONValue
+    ) throws(FakeAPIStatusError) -> (key: ObjectKey, object: FakeAPIJSONValue) {
         var object = object
         if kind.isNamespaced {
             let own = object["metadata", "namespace"]?.string ?? namespace ?? "default"
@@ -43,7 +43,7 @@ extension PracticeCluster {
         return (key, object)
     }
 
-    private func defaulted(_ kind: ResourceKind, _ object: JSONValue) -> JSONValue {
+    private func defaulted(_ kind: ResourceKind, _ object: FakeAPIJSONValue) -> FakeAPIJSONValue {
         var object = object
         switch kind {
         case .pod: return defaulted(pod: object)
@@ -63,18 +63,18 @@ extension PracticeCluster {
         return object
     }
 
-    func refuseInTerminatingNamespace(_ key: ObjectKey, _ kind: ResourceKind) throws(Refusal) {
+    func refuseInTerminatingNamespace(_ key: ObjectKey, _ kind: ResourceKind) throws(FakeAPIStatusError) {
         guard kind.isNamespaced,
             store[.namespace, ObjectKey(name: key.namespace)]?["metadata", "deletionTimestamp"] != nil
         else { return }
-        var details = Refusal.details(kind, key.name)
+        var details = FakeAPIStatusError.details(kind, key.name)
         details["causes"] = [
             [
                 "reason": "NamespaceTerminating",
                 "message": .string("namespace \(key.namespace) is being terminated"), "field": "metadata.namespace",
             ]
         ]
-        throw Refusal(
+        throw FakeAPIStatusError(
             403,
             "Forbidden",
             "\(kind.qualifiedPlural) \"\(key.name)\" is forbidden: unable to create new content in namespace "

@@ -1,11 +1,11 @@
 /// Delete, with its preconditions.
-extension PracticeCluster {
+extension FakeKubernetes {
     mutating func delete(
         _ kind: ResourceKind,
         _ key: ObjectKey,
-        _ request: PracticeRequest
-    ) throws(Refusal)
-        -> PracticeResponse
+        _ request: FakeAPIRequest
+    ) throws(FakeAPIStatusError)
+        -> FakeAPIResponse
     {
         let options = request.body.isEmpty ? [:] : try Self.body(request)
         guard var object = store[kind, key] else { throw .notFound(kind, key.name) }
@@ -25,19 +25,19 @@ extension PracticeCluster {
             return .json(Self.wire(kind, version, object))
         }
         if !Self.isDryRun(options, request) { erase(kind, key) }
-        var details = Refusal.details(kind, key.name)
+        var details = FakeAPIStatusError.details(kind, key.name)
         details["uid"] = object["metadata", "uid"]
         return .json(["kind": "Status", "apiVersion": "v1", "metadata": [:], "status": "Success", "details": details])
     }
 
     /// The preconditions of a deletion: the UID and the resourceVersion that the caller means.
     func check(
-        _ preconditions: JSONValue?,
+        _ preconditions: FakeAPIJSONValue?,
         _ kind: ResourceKind,
         _ key: ObjectKey,
-        _ object: JSONValue
+        _ object: FakeAPIJSONValue
     )
-        throws(Refusal)
+        throws(FakeAPIStatusError)
     {
         if let uid = preconditions?["uid"]?.string, let real = object["metadata", "uid"]?.string, uid != real {
             throw .precondition(

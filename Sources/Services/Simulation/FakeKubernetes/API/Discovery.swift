@@ -1,8 +1,8 @@
 import ClusterModel
 
 /// What a client asks for before it knows what there is.
-extension PracticeCluster {
-    func discovery(_ route: Route, _ request: PracticeRequest) throws(Refusal) -> PracticeResponse? {
+extension FakeKubernetes {
+    func discovery(_ route: FakeAPIEndpoint, _ request: FakeAPIRequest) throws(FakeAPIStatusError) -> FakeAPIResponse? {
         switch route {
         case .root: return .json(["paths": .array(paths.map { .string($0) })])
         case .health(let name): return .text(request.parameter("verbose") == nil ? "ok" : verboseHealth(name))
@@ -12,17 +12,17 @@ extension PracticeCluster {
         case .groups:
             return .json(["kind": "APIGroupList", "apiVersion": "v1", "groups": .array(groups.map(groupInfo))])
         case .group(let name):
-            var group: JSONValue = ["kind": "APIGroup", "apiVersion": "v1"]
+            var group: FakeAPIJSONValue = ["kind": "APIGroup", "apiVersion": "v1"]
             for member in groupInfo(name).object?.members ?? [] { group[member.key] = member.value }
             return .json(group)
         case .resources(let group, let version): return .json(resourceList(group, version))
         case .accessReview:
-            var review = (try? JSONValue(parsing: request.body)) ?? [:]
+            var review = (try? FakeAPIJSONValue(parsing: request.body)) ?? [:]
             review["status"] = ["allowed": true]
             return .json(review, status: 201)
         case .unknownResource: throw .noSuchResource
         case .unknown:
-            var response = PracticeResponse.text("404 page not found\n", status: 404)
+            var response = FakeAPIResponse.text("404 page not found\n", status: 404)
             response.headers.append(("X-Content-Type-Options", "nosniff"))
             return response
         case .collection, .object: return nil
@@ -50,14 +50,14 @@ extension PracticeCluster {
         "[+]ping ok\n[+]log ok\n[+]etcd ok\n[+]informer-sync ok\n\(name) check passed\n"
     }
 
-    private func groupInfo(_ name: String) -> JSONValue {
-        let all = versions(of: name).map { version -> JSONValue in
+    private func groupInfo(_ name: String) -> FakeAPIJSONValue {
+        let all = versions(of: name).map { version -> FakeAPIJSONValue in
             ["groupVersion": .string("\(name)/\(version)"), "version": .string(version)]
         }
         return ["name": .string(name), "versions": .array(all), "preferredVersion": all[0]]
     }
 
-    private var versionInfo: JSONValue {
+    private var versionInfo: FakeAPIJSONValue {
         let version = options.serverVersion
         let behaviour = options.emulatedVersion ?? version
         return [
@@ -69,8 +69,8 @@ extension PracticeCluster {
         ]
     }
 
-    private func resourceList(_ group: String, _ version: String) -> JSONValue {
-        var resources: [JSONValue] = []
+    private func resourceList(_ group: String, _ version: String) -> FakeAPIJSONValue {
+        var resources: [FakeAPIJSONValue] = []
         for kind in ResourceKind.allCases where kind.group == group {
             resources.append(resource(kind, verbs: ["create", "delete", "get", "list", "patch", "update", "watch"]))
             if kind.hasStatus { resources.append(resource(kind, part: "status", verbs: ["get", "patch", "update"])) }
@@ -94,8 +94,8 @@ extension PracticeCluster {
         ]
     }
 
-    private func resource(_ kind: ResourceKind, part: String? = nil, verbs: [String]) -> JSONValue {
-        var resource: JSONValue = [
+    private func resource(_ kind: ResourceKind, part: String? = nil, verbs: [String]) -> FakeAPIJSONValue {
+        var resource: FakeAPIJSONValue = [
             "name": .string(part.map { "\(kind.plural)/\($0)" } ?? kind.plural),
             "singularName": .string(part == nil ? kind.rawValue.lowercased() : ""),
             "namespaced": .bool(kind.isNamespaced), "kind": .string(kind.rawValue),

@@ -1,8 +1,8 @@
 import ClusterModel
 
 /// The eviction subresource: the API server's own judgement over budgets.
-extension PracticeCluster {
-    mutating func evict(_ key: ObjectKey, _ request: PracticeRequest) throws(Refusal) -> PracticeResponse {
+extension FakeKubernetes {
+    mutating func evict(_ key: ObjectKey, _ request: FakeAPIRequest) throws(FakeAPIStatusError) -> FakeAPIResponse {
         let body = try Self.body(request)
         if body["apiVersion"] == "policy/v1", options.evictionVersion != "v1" {
             throw .badRequest("no kind \"Eviction\" is registered for version \"policy/v1\" in this server")
@@ -17,7 +17,7 @@ extension PracticeCluster {
         guard let pod = store[.pod, key], let facts = pods[key] else { throw .notFound(.pod, key.name) }
         if let veto = faults.vetoes.first(where: { key.name.hasPrefix($0.key) })?.value {
             let words = "admission webhook \"guard.example\" denied the request: \(veto.message)"
-            throw Refusal(veto.code, nil, words)
+            throw FakeAPIStatusError(veto.code, nil, words)
         }
         let deletion = body["deleteOptions"] ?? [:]
         try check(deletion["preconditions"], .pod, key, pod)
@@ -34,7 +34,7 @@ extension PracticeCluster {
         )
     }
 
-    static func isDryRun(_ options: JSONValue, _ request: PracticeRequest) -> Bool {
+    static func isDryRun(_ options: FakeAPIJSONValue, _ request: FakeAPIRequest) -> Bool {
         request.parameter("dryRun") == "All" || options["dryRun"]?.array?.contains("All") == true
     }
 
@@ -49,10 +49,10 @@ extension PracticeCluster {
         }
     }
 
-    private mutating func spendBudget(_ pod: PodFacts, dryRun: Bool) throws(Refusal) {
+    private mutating func spendBudget(_ pod: FakePodState, dryRun: Bool) throws(FakeAPIStatusError) {
         let found = (budgets[pod.key.namespace] ?? [:]).filter { $0.value.matches(pod.labels) }.keys.sorted()
         guard found.count <= 1 else {
-            throw Refusal(
+            throw FakeAPIStatusError(
                 500,
                 nil,
                 "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support."
@@ -65,14 +65,14 @@ extension PracticeCluster {
     }
 
     /// A pod that is not ready may go where the budget says always, or where it is met without the pod.
-    private static func letsUnhealthyGo(_ budget: JSONValue) -> Bool {
+    private static func letsUnhealthyGo(_ budget: FakeAPIJSONValue) -> Bool {
         if budget["spec", "unhealthyPodEvictionPolicy"]?.string == "AlwaysAllow" { return true }
         let healthy = budget["status", "currentHealthy"]?.integer ?? 0
         let desired = budget["status", "desiredHealthy"]?.integer ?? 0
         return healthy >= desired && desired > 0
     }
 
-    private static func judge(_ budget: JSONValue) throws(Refusal) {
+    private static func judge(_ budget: FakeAPIJSONValue) throws(FakeAPIStatusError) {
         let name = budget["metadata", "name"]?.string ?? ""
         let observed = budget["status", "observedGeneration"]?.integer ?? 0
         guard observed >= budget["metadata", "generation"]?.integer ?? 1 else {
@@ -91,7 +91,7 @@ extension PracticeCluster {
     private mutating func decrement(_ key: ObjectKey, for pod: String) {
         update(.budget, key) { [now] budget in
             let allowed = (budget["status", "disruptionsAllowed"]?.integer ?? 1) - 1
-            budget["status", "disruptionsAllowed"] = JSONValue(allowed)
+            budget["status", "disruptionsAllowed"] = FakeAPIJSONValue(allowed)
             budget["status", "disruptedPods", pod] = .string(now.rfc3339)
             guard allowed == 0 else { return }
             budget.setCondition(

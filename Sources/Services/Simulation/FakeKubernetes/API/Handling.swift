@@ -1,12 +1,12 @@
 package import ClusterModel
 
-extension PracticeCluster {
+extension FakeKubernetes {
     /// Answers one request as the API server would at `now`. Everything due until then happens first.
-    package mutating func handle(_ request: PracticeRequest, now instant: Instant) -> PracticeResponse {
+    package mutating func handle(_ request: FakeAPIRequest, now instant: Instant) -> FakeAPIResponse {
         advance(to: instant)
         requestCount += 1
-        var response: PracticeResponse
-        do throws(Refusal) {
+        var response: FakeAPIResponse
+        do throws(FakeAPIStatusError) {
             response = try answer(request)
         } catch {
             response = error.response
@@ -18,7 +18,7 @@ extension PracticeCluster {
         return response
     }
 
-    private mutating func record(_ request: PracticeRequest, _ status: Int) {
+    private mutating func record(_ request: FakeAPIRequest, _ status: Int) {
         guard !["GET", "HEAD"].contains(request.method) else { return }
         let query = request.query.map { "\($0.name)=\($0.value)" }.joined(separator: "&")
         auditLog.append(
@@ -33,14 +33,14 @@ extension PracticeCluster {
         if auditLog.count > options.auditLimit { auditLog.removeFirst() }
     }
 
-    private mutating func answer(_ request: PracticeRequest) throws(Refusal) -> PracticeResponse {
-        let route = Route(request.path, policyVersions: options.policyVersions)
+    private mutating func answer(_ request: FakeAPIRequest) throws(FakeAPIStatusError) -> FakeAPIResponse {
+        let route = FakeAPIEndpoint(request.path, policyVersions: options.policyVersions)
         try admit(request, route)
         if let overloaded = overload(route) { return overloaded }
         if let discovery = try discovery(route, request) { return discovery }
         guard accepts(request) else { throw notAcceptable }
         let writes = !["GET", "HEAD"].contains(request.method)
-        if writes, let message = faults.writesFail { throw Refusal(500, "InternalError", message) }
+        if writes, let message = faults.writesFail { throw FakeAPIStatusError(500, "InternalError", message) }
         switch (route, request.method) {
         case (.collection(let kind, let namespace), "GET"):
             return request.flag("watch")
@@ -59,26 +59,26 @@ extension PracticeCluster {
     }
 
     /// The plain-text 429 of an overloaded server; `/version` and the health checks are exempt.
-    private mutating func overload(_ route: Route) -> PracticeResponse? {
+    private mutating func overload(_ route: FakeAPIEndpoint) -> FakeAPIResponse? {
         guard let seconds = faults.overloadRetryAfter, faults.overloadedRequests != 0 else { return nil }
         switch route {
         case .version, .health: return nil
         default: break
         }
         if let left = faults.overloadedRequests { faults.overloadedRequests = left - 1 }
-        var response = PracticeResponse.text("Too many requests, please try again later.\n", status: 429)
+        var response = FakeAPIResponse.text("Too many requests, please try again later.\n", status: 429)
         response.headers.append(("Retry-After", String(seconds)))
         response.headers.append(("X-Content-Type-Options", "nosniff"))
         return response
     }
 
-    private func accepts(_ request: PracticeRequest) -> Bool {
+    private func accepts(_ request: FakeAPIRequest) -> Bool {
         guard let accept = request.header("Accept"), !accept.isEmpty else { return true }
         return ["application/json", "*/*", "application/*"].contains { accept.contains($0) }
     }
 
-    private var notAcceptable: Refusal {
-        Refusal(
+    private var notAcceptable: FakeAPIStatusError {
+        FakeAPIStatusError(
             406,
             "NotAcceptable",
             "406: Not Acceptable\n\nAvailable representations: application/json",
@@ -87,24 +87,26 @@ extension PracticeCluster {
     }
 
     /// The version under which a kind is served on this path.
-    func apiVersion(of kind: ResourceKind, _ request: PracticeRequest) -> String {
+    func apiVersion(of kind: ResourceKind, _ request: FakeAPIRequest) -> String {
         if kind.group.isEmpty { return "v1" }
         let version = request.path.split(separator: "/").dropFirst(2).first ?? "v1"
         return "\(kind.group)/\(version)"
     }
 
     /// An object as it goes over the wire by itself.
-    static func wire(_ kind: ResourceKind, _ apiVersion: String, _ object: JSONValue) -> JSONValue {
-        let head: [(String, JSONValue)] = [("kind", .string(kind.rawValue)), ("apiVersion", .string(apiVersion))]
+    static func wire(_ kind: ResourceKind, _ apiVersion: String, _ object: FakeAPIJSONValue) -> FakeAPIJSONValue {
+        let head: [(String, FakeAPIJSONValue)] = [
+            ("kind", .string(kind.rawValue)), ("apiVersion", .string(apiVersion)),
+        ]
         return .object(JSONObject(head + (object.object?.members ?? []).map { ($0.key, $0.value) }))
     }
 
     private func get(
         _ kind: ResourceKind,
         _ key: ObjectKey,
-        _ request: PracticeRequest
-    ) throws(Refusal)
-        -> PracticeResponse
+        _ request: FakeAPIRequest
+    ) throws(FakeAPIStatusError)
+        -> FakeAPIResponse
     {
         guard let object = store[kind, key] else { throw .notFound(kind, key.name) }
         if Self.wantsTable(request) {

@@ -1,6 +1,9 @@
 /// RFC 6902: a list of operations; the first that fails refuses the whole patch.
 enum JSONPatch {
-    static func apply(_ patch: JSONValue, to object: JSONValue) throws(Refusal) -> JSONValue {
+    static func apply(
+        _ patch: FakeAPIJSONValue,
+        to object: FakeAPIJSONValue
+    ) throws(FakeAPIStatusError) -> FakeAPIJSONValue {
         guard let operations = patch.array else {
             throw .badRequest("error decoding patch: json: cannot unmarshal object into Go value of type []jsonPatchOp")
         }
@@ -9,7 +12,8 @@ enum JSONPatch {
         return object
     }
 
-    private static func apply(operation: JSONValue, to object: inout JSONValue) throws(Refusal) {
+    private static func apply(operation: FakeAPIJSONValue, to object: inout FakeAPIJSONValue) throws(FakeAPIStatusError)
+    {
         guard let path = operation["path"]?.string.flatMap(pointer) else { throw .rejectedPatch }
         switch operation["op"]?.string {
         case "test":
@@ -30,8 +34,8 @@ enum JSONPatch {
     }
 
     private enum Edit {
-        case add(JSONValue)
-        case replace(JSONValue)
+        case add(FakeAPIJSONValue)
+        case replace(FakeAPIJSONValue)
         case remove
     }
 
@@ -42,14 +46,18 @@ enum JSONPatch {
             .map { String($0.replacing("~1", with: "/").replacing("~0", with: "~")) }
     }
 
-    private static func value(at path: [String], in object: JSONValue) -> JSONValue? {
+    private static func value(at path: [String], in object: FakeAPIJSONValue) -> FakeAPIJSONValue? {
         path.reduce(Optional(object)) { value, part in
             guard let elements = value?.array else { return value?[part] }
             return Int(part).flatMap { elements.indices.contains($0) ? elements[$0] : nil }
         }
     }
 
-    private static func change(_ target: inout JSONValue, _ path: [String], _ edit: Edit) throws(Refusal) {
+    private static func change(
+        _ target: inout FakeAPIJSONValue,
+        _ path: [String],
+        _ edit: Edit
+    ) throws(FakeAPIStatusError) {
         guard let first = path.first else {
             guard case .add(let value) = edit else { throw .rejectedPatch }
             target = value
@@ -73,7 +81,11 @@ enum JSONPatch {
         }
     }
 
-    private static func changeMember(_ members: inout JSONObject, _ key: String, _ edit: Edit) throws(Refusal) {
+    private static func changeMember(
+        _ members: inout JSONObject,
+        _ key: String,
+        _ edit: Edit
+    ) throws(FakeAPIStatusError) {
         switch edit {
         case .add(let value), .replace(let value): members[key] = value
         case .remove:
@@ -83,12 +95,12 @@ enum JSONPatch {
     }
 
     private static func changeElement(
-        _ elements: inout [JSONValue],
+        _ elements: inout [FakeAPIJSONValue],
         _ key: String,
         _ rest: [String],
         _ edit: Edit
     )
-        throws(Refusal)
+        throws(FakeAPIStatusError)
     {
         if rest.isEmpty, case .add(let value) = edit {
             let index = key == "-" ? elements.count : Int(key) ?? -1

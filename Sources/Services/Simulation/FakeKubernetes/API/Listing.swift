@@ -1,12 +1,12 @@
 import FoundationEssentials
 
-extension PracticeCluster {
+extension FakeKubernetes {
     func list(
         _ kind: ResourceKind,
         _ namespace: String?,
-        _ request: PracticeRequest
-    ) throws(Refusal)
-        -> PracticeResponse
+        _ request: FakeAPIRequest
+    ) throws(FakeAPIStatusError)
+        -> FakeAPIResponse
     {
         let filter = try ObjectFilter(kind, namespace, request)
         let token = try ContinueToken(request.parameter("continue"))
@@ -23,19 +23,19 @@ extension PracticeCluster {
 
     private func respond(
         _ kind: ResourceKind,
-        _ matching: [(key: ObjectKey, object: JSONValue)],
+        _ matching: [(key: ObjectKey, object: FakeAPIJSONValue)],
         _ revision: Int,
         _ filter: ObjectFilter,
-        _ request: PracticeRequest
-    ) -> PracticeResponse {
-        var metadata: JSONValue = ["resourceVersion": .string(String(revision))]
+        _ request: FakeAPIRequest
+    ) -> FakeAPIResponse {
+        var metadata: FakeAPIJSONValue = ["resourceVersion": .string(String(revision))]
         var page = matching[...]
         if let limit = request.parameter("limit").flatMap({ Int($0) }), limit > 0, matching.count > limit {
             page = matching.prefix(limit)
             if let last = page.last {
                 metadata["continue"] = .string(ContinueToken(revision: revision, last: last.key).text)
             }
-            if !filter.hasSelector { metadata["remainingItemCount"] = JSONValue(matching.count - limit) }
+            if !filter.hasSelector { metadata["remainingItemCount"] = FakeAPIJSONValue(matching.count - limit) }
         }
         if Self.wantsTable(request) { return .json(table(kind, page.map(\.object), metadata: metadata)) }
         return .json([
@@ -45,7 +45,7 @@ extension PracticeCluster {
     }
 
     /// At which revision to list: the token's, an exact one, or the latest.
-    private func listRevision(_ request: PracticeRequest, _ token: ContinueToken?) throws(Refusal) -> Int {
+    private func listRevision(_ request: FakeAPIRequest, _ token: ContinueToken?) throws(FakeAPIStatusError) -> Int {
         if let token { return token.revision < 0 ? store.revision : token.revision }
         guard let text = request.parameter("resourceVersion"), !text.isEmpty, text != "0" else { return store.revision }
         let wanted = try Self.revision(text)
@@ -53,9 +53,9 @@ extension PracticeCluster {
         return request.parameter("resourceVersionMatch") == "Exact" ? wanted : store.revision
     }
 
-    static func revision(_ text: String) throws(Refusal) -> Int {
+    static func revision(_ text: String) throws(FakeAPIStatusError) -> Int {
         guard let revision = Int(text), revision >= 0 else {
-            throw Refusal(
+            throw FakeAPIStatusError(
                 500,
                 nil,
                 "resourceVersion: Invalid value: \"\(text)\": strconv.ParseUint: parsing \"\(text)\": invalid syntax"
@@ -75,11 +75,11 @@ struct ContinueToken {
         self.last = last
     }
 
-    init?(_ text: String?) throws(Refusal) {
+    init?(_ text: String?) throws(FakeAPIStatusError) {
         guard let text, !text.isEmpty else { return nil }
         var padded = text.replacing("-", with: "+").replacing("_", with: "/")
         while padded.count % 4 != 0 { padded.append("=") }
-        guard let data = Data(base64Encoded: padded), let json = try? JSONValue(parsing: Array(data)),
+        guard let data = Data(base64Encoded: padded), let json = try? FakeAPIJSONValue(parsing: Array(data)),
             let revision = json["rv"]?.integer, let start = json["start"]?.string
         else { throw .badRequest("invalid continue token: continue key is not valid: not a token of this server") }
         let parts = start.split(separator: "/").map { $0.filter { $0 != "\0" } }
@@ -89,8 +89,8 @@ struct ContinueToken {
     }
 
     var text: String {
-        let json: JSONValue = [
-            "v": "meta.k8s.io/v1", "rv": JSONValue(revision), "start": .string("/\(last.description)\0"),
+        let json: FakeAPIJSONValue = [
+            "v": "meta.k8s.io/v1", "rv": FakeAPIJSONValue(revision), "start": .string("/\(last.description)\0"),
         ]
         return Data(json.bytes).base64EncodedString()
             .replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")

@@ -1,12 +1,17 @@
 import ClusterModel
 
 /// `metadata.managedFields`: who wrote a field last. Kept for the two fields of a node that tell whose cordon it has.
-extension PracticeCluster {
+extension FakeKubernetes {
     /// Writes down who changes them by this request, as the server does for updates: a field that gets another value has a new
     /// writer, and one that goes has none.
-    func noteWriter(_ request: PracticeRequest, of kind: ResourceKind, old: JSONValue, _ object: inout JSONValue) {
+    func noteWriter(
+        _ request: FakeAPIRequest,
+        of kind: ResourceKind,
+        old: FakeAPIJSONValue,
+        _ object: inout FakeAPIJSONValue
+    ) {
         guard kind == .node else { return }
-        var entries = (old["metadata", "managedFields"]?.array ?? []).map(ManagedEntry.init(json:))
+        var entries = (old["metadata", "managedFields"]?.array ?? []).map(ManagedFieldsEntry.init(json:))
         var taken: Set<ManagedField> = []
         for field in ManagedField.allCases where field.value(in: old) != field.value(in: object) {
             for index in entries.indices { entries[index].fields.remove(field) }
@@ -16,14 +21,14 @@ extension PracticeCluster {
             let manager = request.fieldManager
             let own = entries.first { $0.manager == manager }?.fields ?? []
             entries.removeAll { $0.manager == manager }
-            entries.append(ManagedEntry(manager: manager, time: now.rfc3339, fields: own.union(taken)))
+            entries.append(ManagedFieldsEntry(manager: manager, time: now.rfc3339, fields: own.union(taken)))
         }
         entries.removeAll(where: \.fields.isEmpty)
         object["metadata", "managedFields"] = entries.isEmpty ? nil : .array(entries.map(\.json))
     }
 }
 
-extension PracticeRequest {
+extension FakeAPIRequest {
     /// As the request names it, or else the beginning of its user agent.
     fileprivate var fieldManager: String {
         if let name = parameter("fieldManager"), !name.isEmpty { return name }
@@ -36,14 +41,14 @@ private enum ManagedField: CaseIterable {
     case cordonOwner
     case cordon
 
-    func value(in node: JSONValue) -> JSONValue? {
+    func value(in node: FakeAPIJSONValue) -> FakeAPIJSONValue? {
         switch self {
         case .cordonOwner: node["metadata", "annotations", Node.cordonOwnerAnnotation]
         case .cordon: node["spec", "unschedulable"]
         }
     }
 
-    func isIn(_ written: JSONValue?) -> Bool {
+    func isIn(_ written: FakeAPIJSONValue?) -> Bool {
         switch self {
         case .cordonOwner: written?["f:metadata", "f:annotations", "f:" + Node.cordonOwnerAnnotation] != nil
         case .cordon: written?["f:spec", "f:unschedulable"] != nil
@@ -51,7 +56,7 @@ private enum ManagedField: CaseIterable {
     }
 }
 
-private struct ManagedEntry {
+private struct ManagedFieldsEntry {
     var manager: String
     var time: String
     var fields: Set<ManagedField>
@@ -60,14 +65,14 @@ private struct ManagedEntry {
         (self.manager, self.time, self.fields) = (manager, time, fields)
     }
 
-    init(json: JSONValue) {
+    init(json: FakeAPIJSONValue) {
         manager = json["manager"]?.string ?? ""
         time = json["time"]?.string ?? ""
         fields = Set(ManagedField.allCases.filter { $0.isIn(json["fieldsV1"]) })
     }
 
-    var json: JSONValue {
-        var written: JSONValue = [:]
+    var json: FakeAPIJSONValue {
+        var written: FakeAPIJSONValue = [:]
         if fields.contains(.cordonOwner) {
             written["f:metadata", "f:annotations", "f:" + Node.cordonOwnerAnnotation] = [:]
         }

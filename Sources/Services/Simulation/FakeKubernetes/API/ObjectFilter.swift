@@ -5,9 +5,9 @@ struct ObjectFilter: Sendable {
     let kind: ResourceKind
     let namespace: String?
     let labels: LabelSelector?
-    let fields: [FieldRule]
+    let fields: [FieldRequirement]
 
-    struct FieldRule: Sendable {
+    struct FieldRequirement: Sendable {
         let path: String
         let value: String
         let isEqual: Bool
@@ -16,14 +16,14 @@ struct ObjectFilter: Sendable {
     /// `remainingItemCount` is not told where a selector is used.
     var hasSelector: Bool { labels != nil || !fields.isEmpty }
 
-    init(_ kind: ResourceKind, _ namespace: String?, _ request: PracticeRequest) throws(Refusal) {
+    init(_ kind: ResourceKind, _ namespace: String?, _ request: FakeAPIRequest) throws(FakeAPIStatusError) {
         self.kind = kind
         self.namespace = namespace
         labels = try Self.labels(request.parameter("labelSelector") ?? "")
         fields = try Self.fields(request.parameter("fieldSelector") ?? "", kind)
     }
 
-    private static func labels(_ text: String) throws(Refusal) -> LabelSelector? {
+    private static func labels(_ text: String) throws(FakeAPIStatusError) -> LabelSelector? {
         guard !text.isEmpty else { return nil }
         let selector = LabelSelector(text: text)
         // A value with an equals sign in it is a third operand.
@@ -34,8 +34,8 @@ struct ObjectFilter: Sendable {
         return selector
     }
 
-    private static func fields(_ text: String, _ kind: ResourceKind) throws(Refusal) -> [FieldRule] {
-        var rules: [FieldRule] = []
+    private static func fields(_ text: String, _ kind: ResourceKind) throws(FakeAPIStatusError) -> [FieldRequirement] {
+        var rules: [FieldRequirement] = []
         for part in text.split(separator: ",") {
             let isEqual = !part.contains("!=")
             let sides = part.split(separator: "=", omittingEmptySubsequences: false)
@@ -46,7 +46,7 @@ struct ObjectFilter: Sendable {
             guard supported(kind).contains(String(path)) else {
                 throw .badRequest("field label not supported: \(path)")
             }
-            rules.append(FieldRule(path: String(path), value: String(value), isEqual: isEqual))
+            rules.append(FieldRequirement(path: String(path), value: String(value), isEqual: isEqual))
         }
         return rules
     }
@@ -72,7 +72,7 @@ struct ObjectFilter: Sendable {
         return ["metadata.name"] + (kind.isNamespaced ? ["metadata.namespace"] : []) + own
     }
 
-    func matches(_ key: ObjectKey, _ object: JSONValue) -> Bool {
+    func matches(_ key: ObjectKey, _ object: FakeAPIJSONValue) -> Bool {
         if let namespace, key.namespace != namespace { return false }
         if let labels, !labels.matches(object.labels) { return false }
         return fields.allSatisfy { rule in

@@ -1,11 +1,11 @@
-extension PracticeCluster {
+extension FakeKubernetes {
     mutating func patch(
         _ kind: ResourceKind,
         _ key: ObjectKey,
         _ part: String?,
-        _ request: PracticeRequest
+        _ request: FakeAPIRequest
     )
-        throws(Refusal) -> PracticeResponse
+        throws(FakeAPIStatusError) -> FakeAPIResponse
     {
         let type = (request.header("Content-Type") ?? "").split(separator: ";").first.map(String.init) ?? ""
         guard let format = PatchFormat(rawValue: type) else { throw .unsupportedMediaType }
@@ -34,10 +34,10 @@ package enum PatchFormat: String, Sendable {
     case strategic = "application/strategic-merge-patch+json"
     case json = "application/json-patch+json"
 
-    func apply(_ patch: JSONValue, to object: JSONValue) throws(Refusal) -> JSONValue {
+    func apply(_ patch: FakeAPIJSONValue, to object: FakeAPIJSONValue) throws(FakeAPIStatusError) -> FakeAPIJSONValue {
         switch self {
         case .merge: return MergePatch.apply(patch, to: object)
-        case .strategic: return StrategicPatch.apply(patch, to: object)
+        case .strategic: return StrategicMergePatch.apply(patch, to: object)
         case .json: return try JSONPatch.apply(patch, to: object)
         }
     }
@@ -45,7 +45,7 @@ package enum PatchFormat: String, Sendable {
 
 /// RFC 7396: objects merge, null removes, everything else replaces.
 enum MergePatch {
-    static func apply(_ patch: JSONValue, to target: JSONValue?) -> JSONValue {
+    static func apply(_ patch: FakeAPIJSONValue, to target: FakeAPIJSONValue?) -> FakeAPIJSONValue {
         guard let members = patch.object?.members else { return patch }
         var result = target?.object ?? JSONObject()
         for (key, value) in members {
@@ -58,13 +58,13 @@ enum MergePatch {
 /// Kubernetes' strategic merge: as a merge patch, but lists of named things merge by their key.
 ///
 /// Merge keys as in the `patchMergeKey` tags of the Kubernetes API types; `taints` and `tolerations` have none.
-enum StrategicPatch {
+enum StrategicMergePatch {
     private static let mergeKeys = [
         "conditions": "type", "addresses": "type", "containers": "name", "initContainers": "name", "env": "name",
         "volumes": "name", "volumeMounts": "mountPath", "ownerReferences": "uid", "imagePullSecrets": "name",
     ]
 
-    static func apply(_ patch: JSONValue, to target: JSONValue?) -> JSONValue {
+    static func apply(_ patch: FakeAPIJSONValue, to target: FakeAPIJSONValue?) -> FakeAPIJSONValue {
         guard let members = patch.object?.members else { return patch }
         if patch["$patch"]?.string == "replace" { return without("$patch", patch) }
         var result = target?.object ?? JSONObject()
@@ -81,7 +81,7 @@ enum StrategicPatch {
     }
 
     /// `$deleteFromPrimitiveList/FIELD` takes members out of a list of strings.
-    private static func removing(_ patch: JSONValue, from result: JSONObject) -> JSONValue {
+    private static func removing(_ patch: FakeAPIJSONValue, from result: JSONObject) -> FakeAPIJSONValue {
         var result = result
         let prefix = "$deleteFromPrimitiveList/"
         for (key, value) in patch.object?.members ?? [] where key.hasPrefix(prefix) {
@@ -92,7 +92,11 @@ enum StrategicPatch {
         return .object(result)
     }
 
-    private static func merge(_ patch: [JSONValue], into old: [JSONValue], _ field: String) -> [JSONValue] {
+    private static func merge(
+        _ patch: [FakeAPIJSONValue],
+        into old: [FakeAPIJSONValue],
+        _ field: String
+    ) -> [FakeAPIJSONValue] {
         if field == "finalizers" { return old + patch.filter { !old.contains($0) } }
         guard let mergeKey = mergeKeys[field], !patch.contains(where: { $0["$patch"]?.string == "replace" }) else {
             return patch.filter { $0["$patch"]?.string != "replace" }
@@ -110,7 +114,7 @@ enum StrategicPatch {
         return result
     }
 
-    private static func without(_ key: String, _ value: JSONValue) -> JSONValue {
+    private static func without(_ key: String, _ value: FakeAPIJSONValue) -> FakeAPIJSONValue {
         var value = value
         value[key] = nil
         return value

@@ -1,10 +1,10 @@
 /// The subresource `scale`: the replicas of a workload, whatever its kind.
-extension PracticeCluster {
+extension FakeKubernetes {
     mutating func scale(
         _ kind: ResourceKind,
         _ key: ObjectKey,
-        _ request: PracticeRequest
-    ) throws(Refusal) -> PracticeResponse {
+        _ request: FakeAPIRequest
+    ) throws(FakeAPIStatusError) -> FakeAPIResponse {
         guard let object = store[kind, key] else { throw .notFound(kind, key.name) }
         let present = Self.scale(of: object)
         if request.method == "GET" { return .json(present) }
@@ -14,11 +14,14 @@ extension PracticeCluster {
         }
         let revision = wanted["metadata", "resourceVersion"]
         guard revision == nil || revision == object["metadata", "resourceVersion"] else { throw .stale(kind, key.name) }
-        if !Self.isDryRun([:], request) { update(kind, key) { $0["spec", "replicas"] = JSONValue(replicas) } }
+        if !Self.isDryRun([:], request) { update(kind, key) { $0["spec", "replicas"] = FakeAPIJSONValue(replicas) } }
         return .json(Self.scale(of: store[kind, key] ?? object))
     }
 
-    private func wantedScale(_ present: JSONValue, _ request: PracticeRequest) throws(Refusal) -> JSONValue {
+    private func wantedScale(
+        _ present: FakeAPIJSONValue,
+        _ request: FakeAPIRequest
+    ) throws(FakeAPIStatusError) -> FakeAPIJSONValue {
         switch request.method {
         case "PUT": return try Self.body(request)
         case "PATCH":
@@ -29,8 +32,8 @@ extension PracticeCluster {
         }
     }
 
-    private static func scale(of object: JSONValue) -> JSONValue {
-        var metadata: JSONValue = [:]
+    private static func scale(of object: FakeAPIJSONValue) -> FakeAPIJSONValue {
+        var metadata: FakeAPIJSONValue = [:]
         for field in ["name", "namespace", "uid", "resourceVersion", "creationTimestamp"] {
             metadata[field] = object["metadata", field]
         }

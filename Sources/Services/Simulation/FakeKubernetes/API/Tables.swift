@@ -1,22 +1,22 @@
 import ClusterModel
 
 /// The rows that kubectl prints, for clients that ask for a Table.
-extension PracticeCluster {
-    static func wantsTable(_ request: PracticeRequest) -> Bool {
+extension FakeKubernetes {
+    static func wantsTable(_ request: FakeAPIRequest) -> Bool {
         request.header("Accept")?.contains("as=Table") == true
     }
 
-    func table(_ kind: ResourceKind, _ objects: [JSONValue], metadata: JSONValue) -> JSONValue {
+    func table(_ kind: ResourceKind, _ objects: [FakeAPIJSONValue], metadata: FakeAPIJSONValue) -> FakeAPIJSONValue {
         let columns = ["Name"] + Self.columns(kind) + ["Age"]
-        let definitions = columns.enumerated().map { index, name -> JSONValue in
+        let definitions = columns.enumerated().map { index, name -> FakeAPIJSONValue in
             [
                 "name": .string(name), "type": "string", "format": .string(index == 0 ? "name" : ""),
                 "description": "", "priority": 0,
             ]
         }
-        let rows = objects.map { object -> JSONValue in
+        let rows = objects.map { object -> FakeAPIJSONValue in
             let cells = [object["metadata", "name"]?.string ?? ""] + Self.cells(kind, object) + [age(object)]
-            var partial: JSONValue = ["kind": "PartialObjectMetadata", "apiVersion": "meta.k8s.io/v1"]
+            var partial: FakeAPIJSONValue = ["kind": "PartialObjectMetadata", "apiVersion": "meta.k8s.io/v1"]
             partial["metadata"] = object["metadata"]
             return ["cells": .array(cells.map { .string($0) }), "object": partial]
         }
@@ -26,7 +26,7 @@ extension PracticeCluster {
         ]
     }
 
-    private func age(_ object: JSONValue) -> String {
+    private func age(_ object: FakeAPIJSONValue) -> String {
         let created = object["metadata", "creationTimestamp"]?.string ?? ""
         for (seconds, unit) in [(86_400, "d"), (3600, "h"), (60, "m"), (1, "s")] as [(Int64, String)] {
             var count: Int64 = 0
@@ -52,7 +52,7 @@ extension PracticeCluster {
         }
     }
 
-    private static func cells(_ kind: ResourceKind, _ object: JSONValue) -> [String] {
+    private static func cells(_ kind: ResourceKind, _ object: FakeAPIJSONValue) -> [String] {
         func text(_ keys: String..., or missing: String = "0") -> String {
             let value = keys.reduce(Optional(object)) { $0?[$1] }
             return value?.string ?? value?.integer.map(String.init) ?? missing
@@ -72,22 +72,22 @@ extension PracticeCluster {
         }
     }
 
-    private static func nodeStatus(_ node: JSONValue) -> String {
+    private static func nodeStatus(_ node: FakeAPIJSONValue) -> String {
         let ready = node.condition("Ready") == "True" ? "Ready" : "NotReady"
         return node["spec", "unschedulable"]?.bool == true ? ready + ",SchedulingDisabled" : ready
     }
 
-    private static func roles(_ node: JSONValue) -> String {
+    private static func roles(_ node: FakeAPIJSONValue) -> String {
         let prefix = "node-role.kubernetes.io/"
         let roles = node.labels.keys.filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
         return roles.isEmpty ? "<none>" : roles.sorted().joined(separator: ",")
     }
 
-    private static func podStatus(_ pod: JSONValue) -> String {
+    private static func podStatus(_ pod: FakeAPIJSONValue) -> String {
         pod["metadata", "deletionTimestamp"] != nil ? "Terminating" : pod["status", "phase"]?.string ?? "Pending"
     }
 
-    private static func podReadiness(_ pod: JSONValue) -> String {
+    private static func podReadiness(_ pod: FakeAPIJSONValue) -> String {
         let containers = pod["spec", "containers"]?.array?.count ?? 0
         return "\(pod.condition("Ready") == "True" ? containers : 0)/\(containers)"
     }

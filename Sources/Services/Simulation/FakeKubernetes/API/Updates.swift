@@ -1,8 +1,8 @@
 /// Replace, and how every update ends.
-extension PracticeCluster {
-    static func body(_ request: PracticeRequest) throws(Refusal) -> JSONValue {
+extension FakeKubernetes {
+    static func body(_ request: FakeAPIRequest) throws(FakeAPIStatusError) -> FakeAPIJSONValue {
         do {
-            return try JSONValue(parsing: request.body)
+            return try FakeAPIJSONValue(parsing: request.body)
         } catch {
             throw .badRequest(error.description)
         }
@@ -12,8 +12,8 @@ extension PracticeCluster {
         _ kind: ResourceKind,
         _ key: ObjectKey,
         _ part: String?,
-        _ request: PracticeRequest
-    ) throws(Refusal) -> PracticeResponse {
+        _ request: FakeAPIRequest
+    ) throws(FakeAPIStatusError) -> FakeAPIResponse {
         let object = try Self.body(request)
         let name = object["metadata", "name"]?.string ?? ""
         guard name == key.name else {
@@ -29,9 +29,9 @@ extension PracticeCluster {
     private static func refuseStale(
         _ kind: ResourceKind,
         _ key: ObjectKey,
-        old: JSONValue,
-        new: JSONValue
-    ) throws(Refusal) {
+        old: FakeAPIJSONValue,
+        new: FakeAPIJSONValue
+    ) throws(FakeAPIStatusError) {
         let revision = new["metadata", "resourceVersion"]?.string ?? ""
         if revision.isEmpty, kind == .lease {
             let text = "Invalid value: 0: must be specified for an update"
@@ -52,21 +52,21 @@ extension PracticeCluster {
         _ kind: ResourceKind,
         _ key: ObjectKey,
         _ part: String?,
-        old: JSONValue,
-        new: JSONValue,
-        _ request: PracticeRequest
-    ) throws(Refusal) -> PracticeResponse {
+        old: FakeAPIJSONValue,
+        new: FakeAPIJSONValue,
+        _ request: FakeAPIRequest
+    ) throws(FakeAPIStatusError) -> FakeAPIResponse {
         var object = Self.merged(kind, part, old: old, new: new)
         noteWriter(request, of: kind, old: old, &object)
         let warnings = try Self.dropUnknownFields(kind, &object, request)
-        do throws(Refusal) {
+        do throws(FakeAPIStatusError) {
             try Self.validate(kind, key, object)
         } catch {
             var refusal = error
             refusal.warnings = warnings
             throw refusal
         }
-        var response = PracticeResponse.json(
+        var response = FakeAPIResponse.json(
             Self.wire(
                 kind,
                 apiVersion(of: kind, request),
@@ -86,7 +86,12 @@ extension PracticeCluster {
         if kind != .pod || (object["metadata", "deletionGracePeriodSeconds"]?.integer ?? 0) == 0 { erase(kind, key) }
     }
 
-    private static func merged(_ kind: ResourceKind, _ part: String?, old: JSONValue, new: JSONValue) -> JSONValue {
+    private static func merged(
+        _ kind: ResourceKind,
+        _ part: String?,
+        old: FakeAPIJSONValue,
+        new: FakeAPIJSONValue
+    ) -> FakeAPIJSONValue {
         var object = new
         object["kind"] = nil
         object["apiVersion"] = nil

@@ -1,6 +1,7 @@
 /// What the server refuses in an object.
-extension PracticeCluster {
-    static func validate(_ kind: ResourceKind, _ key: ObjectKey, _ object: JSONValue) throws(Refusal) {
+extension FakeKubernetes {
+    static func validate(_ kind: ResourceKind, _ key: ObjectKey, _ object: FakeAPIJSONValue) throws(FakeAPIStatusError)
+    {
         try validateTimes(kind, object)
         if kind == .lease, let duration = object["spec", "leaseDurationSeconds"]?.integer, duration <= 0 {
             throw .invalid(
@@ -25,7 +26,7 @@ extension PracticeCluster {
     }
 
     /// A lease's times have six decimals, no more and no fewer.
-    static func validateTimes(_ kind: ResourceKind, _ object: JSONValue) throws(Refusal) {
+    static func validateTimes(_ kind: ResourceKind, _ object: FakeAPIJSONValue) throws(FakeAPIStatusError) {
         guard kind == .lease else { return }
         for field in ["acquireTime", "renewTime"] {
             guard let text = object["spec", field]?.string, let rest = badFraction(text) else { continue }
@@ -59,10 +60,10 @@ extension PracticeCluster {
     /// Drops fields that a node's spec does not have; says so in a Warning header, or refuses under Strict.
     static func dropUnknownFields(
         _ kind: ResourceKind,
-        _ object: inout JSONValue,
-        _ request: PracticeRequest
+        _ object: inout FakeAPIJSONValue,
+        _ request: FakeAPIRequest
     )
-        throws(Refusal) -> [String]
+        throws(FakeAPIStatusError) -> [String]
     {
         guard kind == .node else { return [] }
         let known = ["podCIDR", "podCIDRs", "providerID", "unschedulable", "taints", "configSource", "externalID"]
@@ -77,7 +78,7 @@ extension PracticeCluster {
         guard !unknown.isEmpty, request.parameter("fieldValidation") != "Ignore" else { return [] }
         if request.parameter("fieldValidation") == "Strict" {
             let text = "strict decoding error: " + unknown.map { "unknown field \"\($0)\"" }.joined(separator: ", ")
-            throw Refusal(
+            throw FakeAPIStatusError(
                 422,
                 "Invalid",
                 " \"\" is invalid: patch: Invalid value: \(text)",

@@ -25,13 +25,13 @@ package struct WatchSubscription: Sendable {
 }
 
 /// What a watch has to say now.
-package struct WatchPoll: Sendable {
+package struct WatchEventBatch: Sendable {
     /// Whole lines of JSON.
     package var bytes: [UInt8] = []
     /// The server closes the stream after these.
     package var isEnded = false
 
-    mutating func add(_ type: String, _ object: JSONValue) {
+    mutating func add(_ type: String, _ object: FakeAPIJSONValue) {
         JSONWriter.write(["type": .string(type), "object": object], into: &bytes)
         bytes.append(UInt8(ascii: "\n"))
     }

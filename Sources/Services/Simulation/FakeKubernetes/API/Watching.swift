@@ -1,12 +1,12 @@
 import ClusterModel
 
-extension PracticeCluster {
+extension FakeKubernetes {
     func startWatch(
         _ kind: ResourceKind,
         _ namespace: String?,
-        _ request: PracticeRequest
-    ) throws(Refusal)
-        -> PracticeResponse
+        _ request: FakeAPIRequest
+    ) throws(FakeAPIStatusError)
+        -> FakeAPIResponse
     {
         let filter = try ObjectFilter(kind, namespace, request)
         let text = request.parameter("resourceVersion") ?? ""
@@ -25,7 +25,7 @@ extension PracticeCluster {
             nextBookmark: wantsBookmarks ? now + scaled(options.bookmarkInterval) : nil,
             deadline: seconds.map { now + scaled(.seconds($0)) }
         )
-        return PracticeResponse(
+        return FakeAPIResponse(
             status: 200,
             headers: [("Content-Type", "application/json")],
             content: .watch(subscription)
@@ -35,12 +35,12 @@ extension PracticeCluster {
     private func scaled(_ duration: Duration) -> Duration { duration * options.timeScale }
 
     /// What the watch reports since it was last asked.
-    package func poll(_ watch: inout WatchSubscription) -> WatchPoll {
-        var poll = WatchPoll()
+    package func poll(_ watch: inout WatchSubscription) -> WatchEventBatch {
+        var poll = WatchEventBatch()
         if watch.needsInitialState { sendInitialState(&watch, &poll) }
         if watch.revision <= store.revision {
             guard let changes = store.changes(after: watch.revision) else {
-                poll.add("ERROR", Refusal.expiredWatch.status)
+                poll.add("ERROR", FakeAPIStatusError.expiredWatch.status)
                 poll.isEnded = true
                 return poll
             }
@@ -52,7 +52,7 @@ extension PracticeCluster {
         return poll
     }
 
-    private func sendInitialState(_ watch: inout WatchSubscription, _ poll: inout WatchPoll) {
+    private func sendInitialState(_ watch: inout WatchSubscription, _ poll: inout WatchEventBatch) {
         watch.needsInitialState = false
         watch.revision = store.revision
         for (key, object) in store.all(watch.filter.kind) where watch.filter.matches(key, object) {
@@ -64,7 +64,7 @@ extension PracticeCluster {
     }
 
     /// An object that comes to match the filter is added, one that no longer does is deleted.
-    private func report(_ change: Change, _ watch: WatchSubscription, _ poll: inout WatchPoll) {
+    private func report(_ change: FakeStoreChange, _ watch: WatchSubscription, _ poll: inout WatchEventBatch) {
         let matched = change.previous.map { watch.filter.matches(change.key, $0) } ?? false
         let matches = change.verb != .deleted && watch.filter.matches(change.key, change.object)
         let object = shown(change.object, watch)
@@ -76,7 +76,7 @@ extension PracticeCluster {
         }
     }
 
-    private func sendBookmarks(_ watch: inout WatchSubscription, _ poll: inout WatchPoll) {
+    private func sendBookmarks(_ watch: inout WatchSubscription, _ poll: inout WatchEventBatch) {
         guard watch.wantsBookmarks, watch.revision <= store.revision else { return }
         let endsSoon = watch.deadline.map { now.milliseconds >= $0.milliseconds - 1 } ?? false
         let isDue = watch.nextBookmark.map { now >= $0 } ?? false
@@ -86,13 +86,13 @@ extension PracticeCluster {
         poll.add("BOOKMARK", bookmark(watch, nil))
     }
 
-    private func bookmark(_ watch: WatchSubscription, _ annotations: JSONValue?) -> JSONValue {
-        var metadata: JSONValue = ["resourceVersion": .string(String(store.revision))]
+    private func bookmark(_ watch: WatchSubscription, _ annotations: FakeAPIJSONValue?) -> FakeAPIJSONValue {
+        var metadata: FakeAPIJSONValue = ["resourceVersion": .string(String(store.revision))]
         metadata["annotations"] = annotations
         return shown(["metadata": metadata], watch)
     }
 
-    private func shown(_ object: JSONValue, _ watch: WatchSubscription) -> JSONValue {
+    private func shown(_ object: FakeAPIJSONValue, _ watch: WatchSubscription) -> FakeAPIJSONValue {
         guard watch.wantsTables else { return Self.wire(watch.filter.kind, watch.apiVersion, object) }
         return table(
             watch.filter.kind,

@@ -1,7 +1,7 @@
 import ClusterModel
 
 /// The disruption controller: counts a budget's pods and writes what it allows.
-extension PracticeCluster {
+extension FakeKubernetes {
     mutating func reconcileBudget(_ key: ObjectKey) {
         guard var budget = store[.budget, key] else { return }
         let selected = budgets[key.namespace]?[key].map { pods.selected(by: $0, in: key.namespace) } ?? []
@@ -22,13 +22,13 @@ extension PracticeCluster {
         write(.budget, key, budget)
     }
 
-    private enum Expectation {
+    private enum ExpectedPodCounts {
         case counted(expected: Int, desired: Int)
         case failed(String)
     }
 
     /// How many pods there should be, from the scale of their owners, and how many must be healthy.
-    private func expectation(_ budget: JSONValue, _ selected: [PodFacts]) -> Expectation {
+    private func expectation(_ budget: FakeAPIJSONValue, _ selected: [FakePodState]) -> ExpectedPodCounts {
         if let value = budget["spec", "maxUnavailable"].flatMap(CountOrPercent.init(json:)) {
             return scale(of: selected).map { expected in
                 .counted(expected: expected, desired: max(0, expected - value.roundedUp(of: expected)))
@@ -41,11 +41,11 @@ extension PracticeCluster {
         return scale(of: selected).map { .counted(expected: $0, desired: value.roundedUp(of: $0)) }
     }
 
-    private enum Scale {
+    private enum ControllerScale {
         case known(Int)
         case unknown(String)
 
-        func map(_ body: (Int) -> Expectation) -> Expectation {
+        func map(_ body: (Int) -> ExpectedPodCounts) -> ExpectedPodCounts {
             switch self {
             case .known(let count): body(count)
             case .unknown(let message): .failed(message)
@@ -54,7 +54,7 @@ extension PracticeCluster {
     }
 
     /// The replicas of every controller behind the pods; pods without a controller do not count.
-    private func scale(of selected: [PodFacts]) -> Scale {
+    private func scale(of selected: [FakePodState]) -> ControllerScale {
         var replicas: [String: Int] = [:]
         for pod in selected {
             guard var owner = pod.owner, var kind = ResourceKind(rawValue: owner.kind) else { continue }
@@ -72,7 +72,7 @@ extension PracticeCluster {
     }
 
     /// Admitted evictions whose pod still runs without a deletion mark; two minutes later they are forgotten.
-    private func stillDisrupted(_ budget: JSONValue, _ selected: [PodFacts]) -> [String: String] {
+    private func stillDisrupted(_ budget: FakeAPIJSONValue, _ selected: [FakePodState]) -> [String: String] {
         var kept: [String: String] = [:]
         let limit = Instant(milliseconds: now.milliseconds - 120_000).rfc3339
         for (name, time) in budget["status", "disruptedPods"]?.stringMembers ?? [] {
@@ -84,12 +84,12 @@ extension PracticeCluster {
 }
 
 extension CountOrPercent {
-    init?(json: JSONValue) {
+    init?(json: FakeAPIJSONValue) {
         if let count = json.integer { self.init(String(count)) } else { self.init(json.string ?? "") }
     }
 }
 
-extension JSONValue {
+extension FakeAPIJSONValue {
     fileprivate mutating func setBudgetStatus(
         healthy: Int,
         desired: Int,
@@ -101,11 +101,11 @@ extension JSONValue {
         let generation = self["metadata", "generation"] ?? 1
         let conditions = self["status", "conditions"]
         self["status"] = ["observedGeneration": generation]
-        if !disrupted.isEmpty { self["status", "disruptedPods"] = JSONValue(disrupted) }
-        self["status", "disruptionsAllowed"] = JSONValue(allowed)
-        self["status", "currentHealthy"] = JSONValue(healthy)
-        self["status", "desiredHealthy"] = JSONValue(desired)
-        self["status", "expectedPods"] = JSONValue(expected)
+        if !disrupted.isEmpty { self["status", "disruptedPods"] = FakeAPIJSONValue(disrupted) }
+        self["status", "disruptionsAllowed"] = FakeAPIJSONValue(allowed)
+        self["status", "currentHealthy"] = FakeAPIJSONValue(healthy)
+        self["status", "desiredHealthy"] = FakeAPIJSONValue(desired)
+        self["status", "expectedPods"] = FakeAPIJSONValue(expected)
         self["status", "conditions"] = conditions
         setCondition(
             "DisruptionAllowed",

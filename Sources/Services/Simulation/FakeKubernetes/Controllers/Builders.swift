@@ -1,23 +1,23 @@
 /// An object to create, of a known kind.
-package struct PracticeObject: Sendable {
+package struct FakeAPIObject: Sendable {
     package var kind: ResourceKind
-    package var value: JSONValue
+    package var value: FakeAPIJSONValue
 
-    package init(kind: ResourceKind, value: JSONValue) {
+    package init(kind: ResourceKind, value: FakeAPIJSONValue) {
         self.kind = kind
         self.value = value
     }
 }
 
 /// What the builders of workloads have in common.
-package struct PracticePod: Sendable {
+package struct FakePodTemplate: Sendable {
     package var cpu: String
     package var memory: String
     package var grace: Int
     package var labels: [String: String]
     package var annotations: [String: String]
     /// Further fields of the pod's spec.
-    package var spec: JSONValue
+    package var spec: FakeAPIJSONValue
 
     package init(
         cpu: String = "100m",
@@ -25,14 +25,14 @@ package struct PracticePod: Sendable {
         grace: Int = 30,
         labels: [String: String] = [:],
         annotations: [String: String] = [:],
-        spec: JSONValue = [:]
+        spec: FakeAPIJSONValue = [:]
     ) {
         (self.cpu, self.memory, self.grace) = (cpu, memory, grace)
         (self.labels, self.annotations, self.spec) = (labels, annotations, spec)
     }
 
     /// Required anti-affinity between the pods of an app.
-    package static func apart(app: String, topologyKey: String = "kubernetes.io/hostname") -> JSONValue {
+    package static func apart(app: String, topologyKey: String = "kubernetes.io/hostname") -> FakeAPIJSONValue {
         [
             "affinity": [
                 "podAntiAffinity": [
@@ -47,12 +47,12 @@ package struct PracticePod: Sendable {
         ]
     }
 
-    func template(app: String) -> JSONValue {
-        var metadata: JSONValue = [
-            "labels": JSONValue(labels.merging(["app.kubernetes.io/name": app]) { own, _ in own })
+    func template(app: String) -> FakeAPIJSONValue {
+        var metadata: FakeAPIJSONValue = [
+            "labels": FakeAPIJSONValue(labels.merging(["app.kubernetes.io/name": app]) { own, _ in own })
         ]
-        if !annotations.isEmpty { metadata["annotations"] = JSONValue(annotations) }
-        var spec: JSONValue = [
+        if !annotations.isEmpty { metadata["annotations"] = FakeAPIJSONValue(annotations) }
+        var spec: FakeAPIJSONValue = [
             "containers": [
                 [
                     "name": .string(app), "image": .string("registry.example.com/\(app):1.4.2"),
@@ -62,14 +62,14 @@ package struct PracticePod: Sendable {
                     ],
                 ]
             ],
-            "terminationGracePeriodSeconds": JSONValue(grace),
+            "terminationGracePeriodSeconds": FakeAPIJSONValue(grace),
         ]
         for member in self.spec.object?.members ?? [] { spec[member.key] = member.value }
         return ["metadata": metadata, "spec": spec]
     }
 }
 
-extension PracticeObject {
+extension FakeAPIObject {
     /// The address of nodes that nobody dials.
     package static let sharedAddress = "127.0.0.1"
 
@@ -81,20 +81,20 @@ extension PracticeObject {
         memory: String = "16Gi",
         pods: Int = 110,
         labels: [String: String] = [:],
-        taints: [JSONValue] = [],
-        address: String = PracticeObject.sharedAddress,
+        taints: [FakeAPIJSONValue] = [],
+        address: String = FakeAPIObject.sharedAddress,
         version: String = "v1.35.4"
-    ) -> PracticeObject {
+    ) -> FakeAPIObject {
         var all = ["kubernetes.io/hostname": name, "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64"]
         all["topology.kubernetes.io/zone"] = zone
         all.merge(labels) { $1 }
-        let capacity: JSONValue = [
+        let capacity: FakeAPIJSONValue = [
             "cpu": .string(cpu), "ephemeral-storage": "100Gi", "memory": .string(memory), "pods": .string(String(pods)),
         ]
-        return PracticeObject(
+        return FakeAPIObject(
             kind: .node,
             value: [
-                "metadata": ["name": .string(name), "labels": JSONValue(all)],
+                "metadata": ["name": .string(name), "labels": FakeAPIJSONValue(all)],
                 "spec": taints.isEmpty ? [:] : ["taints": .array(taints)],
                 "status": [
                     "capacity": capacity, "allocatable": capacity,
@@ -117,11 +117,11 @@ extension PracticeObject {
         _ namespace: String,
         _ app: String,
         replicas: Int,
-        pod: PracticePod = PracticePod()
+        pod: FakePodTemplate = FakePodTemplate()
     )
-        -> PracticeObject
+        -> FakeAPIObject
     {
-        workload(.deployment, namespace, app, pod, ["replicas": JSONValue(replicas)])
+        workload(.deployment, namespace, app, pod, ["replicas": FakeAPIJSONValue(replicas)])
     }
 
     package static func statefulSet(
@@ -129,15 +129,15 @@ extension PracticeObject {
         _ app: String,
         replicas: Int,
         parallel: Bool = false,
-        pod: PracticePod = PracticePod()
-    ) -> PracticeObject {
+        pod: FakePodTemplate = FakePodTemplate()
+    ) -> FakeAPIObject {
         workload(
             .statefulSet,
             namespace,
             app,
             pod,
             [
-                "replicas": JSONValue(replicas), "serviceName": .string(app),
+                "replicas": FakeAPIJSONValue(replicas), "serviceName": .string(app),
                 "podManagementPolicy": parallel ? "Parallel" : "OrderedReady",
             ]
         )
@@ -146,9 +146,9 @@ extension PracticeObject {
     package static func daemonSet(
         _ namespace: String,
         _ app: String,
-        pod: PracticePod = PracticePod()
+        pod: FakePodTemplate = FakePodTemplate()
     )
-        -> PracticeObject
+        -> FakeAPIObject
     {
         workload(.daemonSet, namespace, app, pod, [:])
     }
@@ -160,17 +160,20 @@ extension PracticeObject {
         completions: Int = 1,
         parallelism: Int = 1,
         seconds: Int,
-        pod: PracticePod = PracticePod()
-    ) -> PracticeObject {
+        pod: FakePodTemplate = FakePodTemplate()
+    ) -> FakeAPIObject {
         var pod = pod
-        pod.annotations[PracticeAnnotation.runSeconds] = String(seconds)
+        pod.annotations[FakePodTimingAnnotation.runSeconds] = String(seconds)
         pod.spec["restartPolicy"] = "Never"
         return workload(
             .job,
             namespace,
             app,
             pod,
-            ["completions": JSONValue(completions), "parallelism": JSONValue(parallelism), "backoffLimit": 6]
+            [
+                "completions": FakeAPIJSONValue(completions), "parallelism": FakeAPIJSONValue(parallelism),
+                "backoffLimit": 6,
+            ]
         )
     }
 
@@ -178,16 +181,16 @@ extension PracticeObject {
     package static func budget(
         _ namespace: String,
         _ app: String,
-        minAvailable: JSONValue? = nil,
-        maxUnavailable: JSONValue? = nil,
+        minAvailable: FakeAPIJSONValue? = nil,
+        maxUnavailable: FakeAPIJSONValue? = nil,
         unhealthyPodEvictionPolicy: String? = nil,
         name: String? = nil
-    ) -> PracticeObject {
-        var spec: JSONValue = ["selector": ["matchLabels": ["app.kubernetes.io/name": .string(app)]]]
+    ) -> FakeAPIObject {
+        var spec: FakeAPIJSONValue = ["selector": ["matchLabels": ["app.kubernetes.io/name": .string(app)]]]
         spec["minAvailable"] = minAvailable
         spec["maxUnavailable"] = maxUnavailable
         spec["unhealthyPodEvictionPolicy"] = unhealthyPodEvictionPolicy.map { .string($0) }
-        return PracticeObject(
+        return FakeAPIObject(
             kind: .budget,
             value: [
                 "metadata": ["name": .string(name ?? app), "namespace": .string(namespace)], "spec": spec,
@@ -202,13 +205,13 @@ extension PracticeObject {
         _ kind: ResourceKind,
         _ namespace: String,
         _ app: String,
-        _ pod: PracticePod,
-        _ spec: JSONValue
-    ) -> PracticeObject {
+        _ pod: FakePodTemplate,
+        _ spec: FakeAPIJSONValue
+    ) -> FakeAPIObject {
         var spec = spec
         if kind != .job { spec["selector"] = ["matchLabels": ["app.kubernetes.io/name": .string(app)]] }
         spec["template"] = pod.template(app: app)
-        return PracticeObject(
+        return FakeAPIObject(
             kind: kind,
             value: [
                 "metadata": [

@@ -1,18 +1,18 @@
 package import ClusterModel
 
-extension PracticeCluster {
+extension FakeKubernetes {
     /// A small shop on twelve machines in three zones: about eighty pods, all healthy, a little over half full.
     package static func demo(
         seed: UInt64,
         startingAt instant: Instant = Instant(milliseconds: 1_767_225_600_000),
-        options: PracticeOptions = PracticeOptions()
-    ) -> PracticeCluster {
-        var cluster = PracticeCluster(seed: seed, startingAt: instant, options: options)
+        options: FakeKubernetesOptions = FakeKubernetesOptions()
+    ) -> FakeKubernetes {
+        var cluster = FakeKubernetes(seed: seed, startingAt: instant, options: options)
         for (name, value) in [("system-cluster-critical", 2_000_000_000), ("system-node-critical", 2_000_001_000)] {
             cluster.create(
-                PracticeObject(
+                FakeAPIObject(
                     kind: .priorityClass,
-                    value: ["metadata": ["name": .string(name)], "value": JSONValue(value)]
+                    value: ["metadata": ["name": .string(name)], "value": FakeAPIJSONValue(value)]
                 )
             )
         }
@@ -28,8 +28,8 @@ extension PracticeCluster {
         return cluster
     }
 
-    private static var demoNodes: [PracticeObject] {
-        let controlPlane: JSONValue = ["key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"]
+    private static var demoNodes: [FakeAPIObject] {
+        let controlPlane: FakeAPIJSONValue = ["key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"]
         return (1...12).map { number in
             let isControl = number <= 3
             return .node(
@@ -44,16 +44,20 @@ extension PracticeCluster {
         }
     }
 
-    private static var demoWorkloads: [PracticeObject] {
-        let everywhere: JSONValue = ["tolerations": [["operator": "Exists"]]]
-        let system: JSONValue = ["priorityClassName": "system-cluster-critical"]
-        func pod(_ cpu: String, _ memory: String, apart app: String? = nil) -> PracticePod {
-            PracticePod(cpu: cpu, memory: memory, spec: app.map { PracticePod.apart(app: $0) } ?? [:])
+    private static var demoWorkloads: [FakeAPIObject] {
+        let everywhere: FakeAPIJSONValue = ["tolerations": [["operator": "Exists"]]]
+        let system: FakeAPIJSONValue = ["priorityClassName": "system-cluster-critical"]
+        func pod(_ cpu: String, _ memory: String, apart app: String? = nil) -> FakePodTemplate {
+            FakePodTemplate(cpu: cpu, memory: memory, spec: app.map { FakePodTemplate.apart(app: $0) } ?? [:])
         }
         return [
-            .daemonSet("kube-system", "kube-proxy", pod: PracticePod(cpu: "50m", memory: "64Mi", spec: everywhere)),
-            .daemonSet("monitoring", "node-agent", pod: PracticePod(cpu: "100m", memory: "128Mi", spec: everywhere)),
-            .deployment("kube-system", "coredns", replicas: 2, pod: PracticePod(memory: "170Mi", spec: system)),
+            .daemonSet("kube-system", "kube-proxy", pod: FakePodTemplate(cpu: "50m", memory: "64Mi", spec: everywhere)),
+            .daemonSet(
+                "monitoring",
+                "node-agent",
+                pod: FakePodTemplate(cpu: "100m", memory: "128Mi", spec: everywhere)
+            ),
+            .deployment("kube-system", "coredns", replicas: 2, pod: FakePodTemplate(memory: "170Mi", spec: system)),
             .deployment("kube-system", "metrics-server", replicas: 1, pod: pod("100m", "200Mi")),
             .deployment("shop", "web", replicas: 12, pod: pod("500m", "512Mi")),
             .deployment("shop", "api", replicas: 8, pod: pod("600m", "768Mi")),
@@ -65,7 +69,7 @@ extension PracticeCluster {
         ]
     }
 
-    private static var demoBudgets: [PracticeObject] {
+    private static var demoBudgets: [FakeAPIObject] {
         [
             .budget("kube-system", "coredns", maxUnavailable: 1),
             .budget("shop", "web", minAvailable: "80%"),

@@ -1,14 +1,14 @@
 import ClusterModel
 
-extension PracticeCluster {
+extension FakeKubernetes {
     /// Holds a kubelet's event back while its machine is away.
-    private mutating func isHeld(_ event: PracticeEvent, on node: String?) -> Bool {
+    private mutating func isHeld(_ event: FakeClusterEvent, on node: String?) -> Bool {
         guard let node, hosts[node]?.isAway == true else { return false }
         hosts[node]?.waiting.append(event)
         return true
     }
 
-    private func current(_ key: ObjectKey, uid: String) -> PodFacts? {
+    private func current(_ key: ObjectKey, uid: String) -> FakePodState? {
         pods[key].flatMap { $0.uid == uid ? $0 : nil }
     }
 
@@ -37,13 +37,13 @@ extension PracticeCluster {
         let annotations = store[.pod, key]?["metadata", "annotations"]
         if let delay = readyDelay(annotations) { after(delay, .podBecomesReady(key, uid: uid)) }
         if facts.owner?.kind == "Job" {
-            let seconds = annotations?[PracticeAnnotation.runSeconds]?.string.flatMap(Int64.init) ?? 60
+            let seconds = annotations?[FakePodTimingAnnotation.runSeconds]?.string.flatMap(Int64.init) ?? 60
             after(.seconds(seconds), .podCompletes(key, uid: uid))
         }
     }
 
-    private mutating func readyDelay(_ annotations: JSONValue?) -> Duration? {
-        guard let text = annotations?[PracticeAnnotation.readySeconds]?.string else {
+    private mutating func readyDelay(_ annotations: FakeAPIJSONValue?) -> Duration? {
+        guard let text = annotations?[FakePodTimingAnnotation.readySeconds]?.string else {
             return random.duration(in: options.readyDelay)
         }
         return Int64(text).map { .seconds($0) }
@@ -72,7 +72,7 @@ extension PracticeCluster {
     /// Lets a terminating pod run on until its own stop time or the end of its grace, whichever is earlier.
     mutating func stopContainers(_ key: ObjectKey, grace: Int) {
         guard let facts = pods[key] else { return }
-        let text = store[.pod, key]?["metadata", "annotations", PracticeAnnotation.stopSeconds]?.string
+        let text = store[.pod, key]?["metadata", "annotations", FakePodTimingAnnotation.stopSeconds]?.string
         let own = text.flatMap(Int64.init).map { Duration.seconds($0) } ?? random.duration(in: options.stopDelay)
         let end = now + min(own, .seconds(grace))
         stopTimes[facts.uid] = min(end, stopTimes[facts.uid] ?? end)
@@ -96,7 +96,7 @@ extension PracticeCluster {
     }
 }
 
-extension JSONValue {
+extension FakeAPIJSONValue {
     /// The InternalIP of a node.
     var internalAddress: String? {
         self["status", "addresses"]?.array?.first { $0["type"]?.string == "InternalIP" }?["address"]?.string
@@ -115,11 +115,11 @@ extension JSONValue {
         self["status", "containerStatuses"] = .array(
             containers.enumerated().map { index, container in
                 let before = index < old.count ? old[index] : [:]
-                var status: JSONValue = ["name": container["name"] ?? "", "image": container["image"] ?? ""]
+                var status: FakeAPIJSONValue = ["name": container["name"] ?? "", "image": container["image"] ?? ""]
                 status["state"] =
                     running.map { ["running": ["startedAt": .string($0.rfc3339)]] } ?? before["state"] ?? [:]
                 status["ready"] = .bool(ready)
-                status["restartCount"] = JSONValue((before["restartCount"]?.integer ?? 0) + (restarted ? 1 : 0))
+                status["restartCount"] = FakeAPIJSONValue((before["restartCount"]?.integer ?? 0) + (restarted ? 1 : 0))
                 status["started"] = .bool(ready)
                 return status
             }

@@ -1,18 +1,18 @@
 import ClusterModel
 
 /// The node controllers (taints, driving pods off) and what happens to machines.
-extension PracticeCluster {
+extension FakeKubernetes {
     static let notReadyKey = "node.kubernetes.io/not-ready"
     static let unreachableKey = "node.kubernetes.io/unreachable"
     static let outOfServiceKey = "node.kubernetes.io/out-of-service"
 
-    mutating func nodeChanged(_ change: Change) {
+    mutating func nodeChanged(_ change: FakeStoreChange) {
         let name = change.key.name
         if change.verb == .deleted {
             nodes[name] = nil
             for key in pods.keys(on: name) { erase(.pod, key) }
         } else {
-            nodes[name] = NodeFacts(change.key, change.object)
+            nodes[name] = FakeNodeState(change.key, change.object)
             if change.previous?.condition("Ready") != change.object.condition("Ready") { readinessSince[name] = now }
             after(random.duration(in: options.taintDelay), .taintNode(name))
             after(.zero, .driveOffPods(node: name))
@@ -26,7 +26,7 @@ extension PracticeCluster {
         retryUnschedulable()
     }
 
-    private func sameForDaemons(_ change: Change) -> Bool {
+    private func sameForDaemons(_ change: FakeStoreChange) -> Bool {
         guard let previous = change.previous, change.verb != .deleted else { return false }
         return previous["spec", "taints"] == change.object["spec", "taints"]
             && previous["metadata", "labels"] == change.object["metadata", "labels"]

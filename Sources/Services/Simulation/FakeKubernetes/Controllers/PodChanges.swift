@@ -1,8 +1,8 @@
 import ClusterModel
 
 /// What a change of a pod sets off.
-extension PracticeCluster {
-    mutating func podChanged(_ change: Change) {
+extension FakeKubernetes {
+    mutating func podChanged(_ change: FakeStoreChange) {
         let before = pods[change.key]
         if change.verb == .deleted {
             pods.remove(change.key)
@@ -13,7 +13,7 @@ extension PracticeCluster {
             }
         } else {
             let uid = change.object["metadata", "uid"]?.string
-            pods.set(PodFacts(change.key, change.object, rules: before?.uid == uid ? before?.rules : nil))
+            pods.set(FakePodState(change.key, change.object, rules: before?.uid == uid ? before?.rules : nil))
         }
         let current = pods[change.key]
         wakeOwner(of: change)
@@ -27,7 +27,7 @@ extension PracticeCluster {
         }
     }
 
-    private mutating func wakeOwner(of change: Change) {
+    private mutating func wakeOwner(of change: FakeStoreChange) {
         guard let owner = change.object.controller, let kind = ResourceKind(rawValue: owner.kind) else { return }
         reconcile(kind, ObjectKey(namespace: change.key.namespace, name: owner.name))
     }
@@ -40,7 +40,7 @@ extension PracticeCluster {
         }
     }
 
-    private mutating func wakeScheduler(before: PodFacts?, current: PodFacts?) {
+    private mutating func wakeScheduler(before: FakePodState?, current: FakePodState?) {
         if let current, current.node == nil, current.isActive, before?.uid != current.uid { enqueue(current.key) }
         let freed =
             before?.node != nil && (current == nil || (current?.isFinished == true && before?.isFinished == false))
@@ -48,7 +48,7 @@ extension PracticeCluster {
         if freed || joined { retryUnschedulable() }
     }
 
-    private mutating func wakeKubelet(before: PodFacts?, current: PodFacts?) {
+    private mutating func wakeKubelet(before: FakePodState?, current: FakePodState?) {
         guard let current, current.node != nil, !current.isMirror else { return }
         if before?.node == nil, current.phase == .pending, !current.isTerminating {
             after(random.duration(in: options.startDelay), .podStarts(current.key, uid: current.uid))
@@ -74,10 +74,10 @@ extension PracticeCluster {
             return
         }
         if !facts.isTerminating {
-            pod["metadata", "generation"] = JSONValue((pod["metadata", "generation"]?.integer ?? 1) + 1)
+            pod["metadata", "generation"] = FakeAPIJSONValue((pod["metadata", "generation"]?.integer ?? 1) + 1)
         }
         pod["metadata", "deletionTimestamp"] = .string((now + .seconds(seconds)).rfc3339)
-        pod["metadata", "deletionGracePeriodSeconds"] = JSONValue(seconds)
+        pod["metadata", "deletionGracePeriodSeconds"] = FakeAPIJSONValue(seconds)
         write(.pod, key, pod)
         stopContainers(key, grace: seconds)
     }

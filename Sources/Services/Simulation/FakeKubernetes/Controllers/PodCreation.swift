@@ -1,15 +1,15 @@
 import ClusterModel
 
 /// Pods as the controllers make them.
-extension PracticeCluster {
+extension FakeKubernetes {
     /// Makes a pod from its owner's template.
     ///
     /// - Parameter name: nil for a generated one.
     /// - Parameter node: the only node that it may run on (a daemon's).
-    mutating func makePod(from owner: JSONValue, _ kind: ResourceKind, name: String?, node: String? = nil) {
+    mutating func makePod(from owner: FakeAPIJSONValue, _ kind: ResourceKind, name: String?, node: String? = nil) {
         let template = owner["spec", "template"] ?? [:]
         let base = owner["metadata", "name"]?.string ?? ""
-        var metadata: JSONValue = [:]
+        var metadata: FakeAPIJSONValue = [:]
         if name == nil { metadata["generateName"] = .string(base + "-") }
         metadata["name"] = .string(name ?? freeName(base, owner["metadata", "namespace"]?.string ?? "default"))
         metadata["namespace"] = owner["metadata", "namespace"]
@@ -29,9 +29,9 @@ extension PracticeCluster {
     }
 
     /// Fills in what the API server fills in.
-    func defaulted(pod: JSONValue) -> JSONValue {
+    func defaulted(pod: FakeAPIJSONValue) -> FakeAPIJSONValue {
         var pod = pod
-        let defaults: [(String, JSONValue)] = [
+        let defaults: [(String, FakeAPIJSONValue)] = [
             ("restartPolicy", "Always"), ("terminationGracePeriodSeconds", 30), ("dnsPolicy", "ClusterFirst"),
             ("serviceAccountName", "default"), ("schedulerName", "default-scheduler"),
         ]
@@ -55,19 +55,19 @@ extension PracticeCluster {
     }
 }
 
-extension JSONValue {
+extension FakeAPIJSONValue {
     /// What the daemon set controller adds to a pod's spec: its one node, and tolerations for the taints of trouble.
     fileprivate mutating func bindDaemon(to node: String) {
-        let field: JSONValue = ["key": "metadata.name", "operator": "In", "values": [.string(node)]]
+        let field: FakeAPIJSONValue = ["key": "metadata.name", "operator": "In", "values": [.string(node)]]
         self["affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution"] = [
             "nodeSelectorTerms": [["matchFields": [field]]]
         ]
-        self["tolerations"] = .array((self["tolerations"]?.array ?? []) + PracticeCluster.daemonTolerations)
+        self["tolerations"] = .array((self["tolerations"]?.array ?? []) + FakeKubernetes.daemonTolerations)
     }
 }
 
-extension PracticeCluster {
-    static let daemonTolerations: [JSONValue] = [
+extension FakeKubernetes {
+    static let daemonTolerations: [FakeAPIJSONValue] = [
         ("node.kubernetes.io/not-ready", "NoExecute"), ("node.kubernetes.io/unreachable", "NoExecute"),
         ("node.kubernetes.io/disk-pressure", "NoSchedule"), ("node.kubernetes.io/memory-pressure", "NoSchedule"),
         ("node.kubernetes.io/pid-pressure", "NoSchedule"), ("node.kubernetes.io/unschedulable", "NoSchedule"),

@@ -1,7 +1,7 @@
 import ClusterModel
 import HeapModule
 
-extension PracticeCluster {
+extension FakeKubernetes {
     mutating func enqueue(_ key: ObjectKey) {
         queue.add(key, priority: pods[key]?.rules.pod.priority ?? 0)
         after(random.duration(in: options.schedulerDelay), .schedulePod)
@@ -22,9 +22,9 @@ extension PracticeCluster {
         }
         guard let pod = pods[key], pod.node == nil, pod.isActive else { return }
         claimDevices(for: pod)
-        let devices = PodDevices(of: key, in: store)
-        let volumes = PodVolumes(of: pod, in: store)
-        let placement = Placement(of: pod, pods: pods, nodes: nodes, volumes: volumes, devices: devices)
+        let devices = FakeDeviceAllocator(of: key, in: store)
+        let volumes = FakeVolumeFilter(of: pod, in: store)
+        let placement = FakeSchedulerPlugins(of: pod, pods: pods, nodes: nodes, volumes: volumes, devices: devices)
         var obstacles: [String: Int] = [:]
         var best: (name: String, score: Int64)?
         for name in nodes.keys.sorted() {

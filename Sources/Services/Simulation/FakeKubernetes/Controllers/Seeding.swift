@@ -1,9 +1,9 @@
 /// Objects put into the cluster from outside of its API.
-extension PracticeCluster {
+extension FakeKubernetes {
     /// Creates an object; its namespace appears with it. What a snapshot of a real cluster says (UIDs, states) is kept;
     /// what is not said is filled in: nodes come up ready, pods are scheduled and start.
     @discardableResult
-    package mutating func create(_ object: PracticeObject) -> ObjectKey {
+    package mutating func create(_ object: FakeAPIObject) -> ObjectKey {
         var value = object.value
         if object.kind.isNamespaced { ensureNamespace(value["metadata", "namespace"]?.string ?? "default") }
         if object.kind == .node { completeNode(&value) }
@@ -19,19 +19,19 @@ extension PracticeCluster {
 
     /// Creates an object from its full JSON, by its `kind`; nil for kinds that the practice cluster does not keep.
     @discardableResult
-    package mutating func create(_ object: JSONValue) -> ObjectKey? {
+    package mutating func create(_ object: FakeAPIJSONValue) -> ObjectKey? {
         guard let kind = object["kind"]?.string.flatMap(ResourceKind.init) else { return nil }
-        return create(PracticeObject(kind: kind, value: object))
+        return create(FakeAPIObject(kind: kind, value: object))
     }
 
-    package mutating func create(_ objects: [PracticeObject]) {
+    package mutating func create(_ objects: [FakeAPIObject]) {
         for object in objects { create(object) }
     }
 
     /// A pod that the kubelet of `node` runs from a file: its mirror in the API.
     package mutating func createStaticPod(_ namespace: String, component: String, node: String, cpu: String = "100m") {
         let nodeUID = store[.node, ObjectKey(name: node)]?["metadata", "uid"] ?? ""
-        let template = PracticePod(
+        let template = FakePodTemplate(
             cpu: cpu,
             memory: "256Mi",
             labels: ["component": component, "tier": "control-plane"],
@@ -44,7 +44,7 @@ extension PracticeCluster {
         pod["metadata", "name"] = .string("\(component)-\(node)")
         pod["metadata", "namespace"] = .string(namespace)
         pod["metadata", "annotations"] = [
-            "kubernetes.io/config.mirror": .string(PracticeCluster.templateHash(template)),
+            "kubernetes.io/config.mirror": .string(FakeKubernetes.templateHash(template)),
             "kubernetes.io/config.source": "file",
         ]
         pod["metadata", "ownerReferences"] = [
@@ -60,10 +60,10 @@ extension PracticeCluster {
     }
 
     /// An address of its own says which machine it is; see ``MachineIdentity``.
-    private mutating func completeIdentity(_ node: inout JSONValue) {
+    private mutating func completeIdentity(_ node: inout FakeAPIJSONValue) {
         let drawn = (machineID: random.uuid().filter { $0 != "-" }, systemUUID: random.uuid(), bootID: random.uuid())
-        let address = node.internalAddress.flatMap { $0 == PracticeObject.sharedAddress ? nil : $0 }
-        let known = address.map(MachineIdentity.init(address:))
+        let address = node.internalAddress.flatMap { $0 == FakeAPIObject.sharedAddress ? nil : $0 }
+        let known = address.map(FakeMachineIdentity.init(address:))
         for (key, value) in [
             ("machineID", known?.machineID ?? drawn.machineID), ("systemUUID", drawn.systemUUID),
             ("bootID", known?.bootID ?? drawn.bootID),
@@ -72,7 +72,7 @@ extension PracticeCluster {
         }
     }
 
-    private mutating func completeNode(_ node: inout JSONValue) {
+    private mutating func completeNode(_ node: inout FakeAPIJSONValue) {
         completeIdentity(&node)
         for (type, reason) in [
             ("MemoryPressure", "KubeletHasSufficientMemory"), ("DiskPressure", "KubeletHasNoDiskPressure"),

@@ -1,12 +1,12 @@
 /// The members of a JSON object in the order in which they were written. Kubernetes objects are small: a search from
 /// the front beats hashing.
 package struct JSONObject: Sendable {
-    package private(set) var members: [(key: String, value: JSONValue)] = []
+    package private(set) var members: [(key: String, value: FakeAPIJSONValue)] = []
 
     package init() {}
 
     /// A later member of the same name replaces an earlier one.
-    package init(_ members: [(String, JSONValue)]) {
+    package init(_ members: [(String, FakeAPIJSONValue)]) {
         self.members.reserveCapacity(members.count)
         for (key, value) in members { self[key] = value }
     }
@@ -15,7 +15,7 @@ package struct JSONObject: Sendable {
     package var count: Int { members.count }
     package var keys: [String] { members.map(\.key) }
 
-    package subscript(_ key: String) -> JSONValue? {
+    package subscript(_ key: String) -> FakeAPIJSONValue? {
         get { index(of: key).map { members[$0].value } }
         set {
             let index = index(of: key)

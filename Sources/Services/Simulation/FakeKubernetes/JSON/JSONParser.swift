@@ -9,7 +9,7 @@ struct JSONParser {
     private var position = 0
     private var depth = 0
 
-    static func parse(_ bytes: [UInt8]) throws(JSONSyntaxError) -> JSONValue {
+    static func parse(_ bytes: [UInt8]) throws(JSONSyntaxError) -> FakeAPIJSONValue {
         var parser = JSONParser(bytes: bytes)
         let value = try parser.value()
         parser.skipSpace()
@@ -31,7 +31,7 @@ struct JSONParser {
         return JSONSyntaxError(description: "invalid character '\(shown)' \(context)")
     }
 
-    private mutating func value() throws(JSONSyntaxError) -> JSONValue {
+    private mutating func value() throws(JSONSyntaxError) -> FakeAPIJSONValue {
         skipSpace()
         switch current {
         case UInt8(ascii: "{"): return try nested { parser throws(JSONSyntaxError) in try parser.object() }
@@ -45,8 +45,8 @@ struct JSONParser {
     }
 
     private mutating func nested(
-        _ body: (inout JSONParser) throws(JSONSyntaxError) -> JSONValue
-    ) throws(JSONSyntaxError) -> JSONValue {
+        _ body: (inout JSONParser) throws(JSONSyntaxError) -> FakeAPIJSONValue
+    ) throws(JSONSyntaxError) -> FakeAPIJSONValue {
         depth += 1
         guard depth <= 512 else { throw JSONSyntaxError(description: "exceeded max depth") }
         position += 1
@@ -55,7 +55,7 @@ struct JSONParser {
         return value
     }
 
-    private mutating func word(_ text: String, _ value: JSONValue) throws(JSONSyntaxError) -> JSONValue {
+    private mutating func word(_ text: String, _ value: FakeAPIJSONValue) throws(JSONSyntaxError) -> FakeAPIJSONValue {
         for byte in text.utf8 {
             guard current == byte else { throw unexpected("in literal \(text)") }
             position += 1
@@ -63,8 +63,8 @@ struct JSONParser {
         return value
     }
 
-    private mutating func object() throws(JSONSyntaxError) -> JSONValue {
-        var members: [(String, JSONValue)] = []
+    private mutating func object() throws(JSONSyntaxError) -> FakeAPIJSONValue {
+        var members: [(String, FakeAPIJSONValue)] = []
         skipSpace()
         if take("}") { return .object(JSONObject()) }
         while true {
@@ -80,8 +80,8 @@ struct JSONParser {
         }
     }
 
-    private mutating func array() throws(JSONSyntaxError) -> JSONValue {
-        var elements: [JSONValue] = []
+    private mutating func array() throws(JSONSyntaxError) -> FakeAPIJSONValue {
+        var elements: [FakeAPIJSONValue] = []
         skipSpace()
         if take("]") { return .array([]) }
         while true {
@@ -98,7 +98,7 @@ struct JSONParser {
         return true
     }
 
-    private mutating func number() throws(JSONSyntaxError) -> JSONValue {
+    private mutating func number() throws(JSONSyntaxError) -> FakeAPIJSONValue {
         let start = position
         while let byte = current, isNumeric(byte) { position += 1 }
         guard start < position else { throw unexpected("looking for beginning of value") }

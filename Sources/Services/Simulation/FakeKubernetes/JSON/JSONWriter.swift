@@ -1,6 +1,6 @@
 /// Writes JSON without spaces, as the API server does.
 enum JSONWriter {
-    static func write(_ value: JSONValue, into output: inout [UInt8]) {
+    static func write(_ value: FakeAPIJSONValue, into output: inout [UInt8]) {
         switch value {
         case .null: output += "null".utf8
         case .bool(let bool): output += (bool ? "true" : "false").utf8
@@ -17,7 +17,7 @@ enum JSONWriter {
         return String(number)
     }
 
-    private static func write(_ elements: [JSONValue], into output: inout [UInt8]) {
+    private static func write(_ elements: [FakeAPIJSONValue], into output: inout [UInt8]) {
         output.append(UInt8(ascii: "["))
         for (position, element) in elements.enumerated() {
             if position > 0 { output.append(UInt8(ascii: ",")) }
@@ -56,7 +56,7 @@ enum JSONWriter {
     }
 }
 
-extension JSONValue {
+extension FakeAPIJSONValue {
     /// Parses one JSON text.
     package init(parsing bytes: [UInt8]) throws(JSONSyntaxError) {
         self = try JSONParser.parse(bytes)

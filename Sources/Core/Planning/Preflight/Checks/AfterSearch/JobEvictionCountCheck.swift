@@ -5,7 +5,7 @@ import ClusterModel
 /// This blocks no node, because the Job may finish before the last of these evictions.
 struct JobEvictionCountCheck: PreflightCheck {
     let context: PreflightContext
-    let draft: Draft
+    let draft: PlanDraft
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
@@ -19,19 +19,19 @@ struct JobEvictionCountCheck: PreflightCheck {
 
     private func report(
         _ job: WorkloadID,
-        _ failures: JobFailures,
+        _ failures: JobFailureCount,
         evictedBy moves: [DraftWave.Move],
         into result: inout PreflightCheckResult
     ) {
         let name = "\(job.namespace)/\(job.name)"
-        let message: Message =
+        let message: LocalizableMessage =
             "Job \(name) allows only \(failures.spare, "more failure") (backoffLimit \(failures.limit)), and this plan "
             + "needs \(moves.count, "eviction") of its pods"
         let fix = context.backoffLimitFix(for: job, failures, evictions: moves.count)
         if let move = moves.first, moves.allSatisfy({ isWaived(pod: $0.pod) }) {
             // This obstacle is waived, so the user sees a warning that names the waiver.
             let subjects = context.jobWaiverSubjects(of: move.pod)
-            let outcome: Message = "\(message): it would end for good"
+            let outcome: LocalizableMessage = "\(message): it would end for good"
             return result.add(
                 PreflightObstacle(
                     node: move.from,

@@ -14,10 +14,10 @@ struct JobRestartCheck: PreflightCheck {
         }
         guard let first = pods.min() else { return result }
         let id = context.indexed.pod(first).id
-        let subject: Message =
+        let subject: LocalizableMessage =
             pods.count == 1
             ? "\(id) is a \(wording.pod) of a Job" : "\(pods.count) \(wording.pod)s, such as \(id), belong to Jobs"
-        let (message, fix): (Message, Message)
+        let (message, fix): (LocalizableMessage, LocalizableMessage)
         switch context.waivers.policy.jobs {
         case .evict:
             (message, fix) = (

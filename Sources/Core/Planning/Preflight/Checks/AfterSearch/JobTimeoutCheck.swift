@@ -8,7 +8,7 @@ struct JobTimeoutCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         guard case .wait(let timeout) = context.waivers.policy.jobs else { return result }
-        let risks = Caveats(cluster)
+        let risks = EvictionRiskFinder(cluster)
         var reported: Set<String> = []
         for node in nodes {
             for pod in context.indexed.evictablePods[node] where context.indexed.marks[pod].contains(.job) {
@@ -33,7 +33,7 @@ struct JobTimeoutCheck: PreflightCheck {
     }
 
     /// Describes the harm that the eviction of a Job's pod does. Nil if there is none.
-    private func harm(byEvicting pod: Int, _ risks: Caveats) -> Message? {
+    private func harm(byEvicting pod: Int, _ risks: EvictionRiskFinder) -> LocalizableMessage? {
         if let failures = context.jobFailures(of: pod)?.failures, failures.spare == 0 {
             return "its Job would end for good, as it allows no further failure (backoffLimit \(failures.limit))"
         }

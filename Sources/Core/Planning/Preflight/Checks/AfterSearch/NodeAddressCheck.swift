@@ -12,7 +12,7 @@ struct NodeAddressCheck: PreflightCheck {
             let node = context.indexed.node(index)
             let dependents = Set(node.names.flatMap { cluster.dependents[$0, default: []] }).sorted()
             guard let first = dependents.first else { continue }
-            let others: Message = dependents.count == 1 ? "" : " and \(dependents.count - 1, "other")"
+            let others: LocalizableMessage = dependents.count == 1 ? "" : " and \(dependents.count - 1, "other")"
             result.add(
                 Finding(
                     rule: .neededAddress,

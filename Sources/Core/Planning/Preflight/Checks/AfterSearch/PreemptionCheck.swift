@@ -3,7 +3,7 @@ import ClusterModel
 /// Warns that the scheduler may preempt pods of a lower priority for a pod that waits for its node.
 struct PreemptionCheck: PreflightCheck {
     let context: PreflightContext
-    let draft: Draft
+    let draft: PlanDraft
     /// The task with which the search began.
     let task: DrainTask
 
@@ -15,11 +15,11 @@ struct PreemptionCheck: PreflightCheck {
         let waiting = draft.waits == 0 ? [] : waitingPodsThatMayPreempt()
         guard let last = waiting.lastIndex(where: { !$0.isEmpty }) else { return result }
         let (pods, healthy) = (cluster.pods, context.countHealthyPods())
-        var state = WaveState(indexed: context.indexed, ledger: context.ledger, task: task)
+        var state = SearchState(indexed: context.indexed, ledger: context.ledger, task: task)
         var reported: Set<WorkloadID?> = []
         var attempts = 0
         for (wave, moves) in zip(draft.waves, waiting).prefix(last + 1) {
-            var found: [(DraftWave.Move, WaveState.Preemption)] = []
+            var found: [(DraftWave.Move, SearchState.Preemption)] = []
             state.replay(wave) { state in
                 for move in moves where attempts < Self.maxPods {
                     attempts += 1
@@ -52,7 +52,7 @@ struct PreemptionCheck: PreflightCheck {
     /// - Parameter victims: The pods that may be preempted in this wave, once for each pod that may preempt them.
     private func warning(
         for move: DraftWave.Move,
-        _ preemption: WaveState.Preemption,
+        _ preemption: SearchState.Preemption,
         among victims: [Int],
         _ wave: DraftWave,
         _ healthy: [WorkloadID: Int]
@@ -60,14 +60,14 @@ struct PreemptionCheck: PreflightCheck {
         let (pod, home) = (context.indexed.pod(move.pod), nodeName(move.from))
         let victim = context.indexed.pod(preemption.victims[0])
         let victimName = victim.workload.map { "\($0)" } ?? "\(victim.id)"
-        let remaining: Message? = victim.workload.flatMap { id in
-            healthy[id].map { all -> Message in
+        let remaining: LocalizableMessage? = victim.workload.flatMap { id in
+            healthy[id].map { all -> LocalizableMessage in
                 let waiting = wave.moves.filter { $0.from == $0.to }.map(\.pod)
                 let gone = (victims + waiting).count { context.indexed.pod($0).workload == id }
                 return ": as few as \(max(0, all - gone)) of \(all) pods may be left"
             }
         }
-        let budgetNote: Message = preemption.protected > 0 ? "; the PDB does not prevent that" : ""
+        let budgetNote: LocalizableMessage = preemption.protected > 0 ? "; the PDB does not prevent that" : ""
         return Finding(
             rule: .preemption,
             severity: .warning,

@@ -15,7 +15,7 @@ struct SealedVaultCheck: PreflightCheck {
         for (id, index) in first.sorted(by: { $0.key < $1.key }) where cluster.workloads[id]?.owner == nil {
             let pod = context.indexed.pod(index)
             guard let unsealer = pod.unsealer else { continue }
-            let command: Message =
+            let command: LocalizableMessage =
                 "kubectl -n \(pod.id.namespace) exec -ti \(pod.id.name) -- \(unsealer) operator unseal"
             result.add(
                 Finding(

@@ -44,7 +44,8 @@ struct SharedVolumeCheck: PreflightCheck {
 
     private func warning(for claim: ClaimID, sharedBy pods: [Int]) -> Finding {
         let first = context.indexed.pod(pods[0])
-        let others: Message = pods.count == 2 ? "\(context.indexed.pod(pods[1]).id)" : "\(pods.count - 1) other pods"
+        let others: LocalizableMessage =
+            pods.count == 2 ? "\(context.indexed.pod(pods[1]).id)" : "\(pods.count - 1) other pods"
         return Finding(
             rule: .wrongNode,
             severity: .warning,

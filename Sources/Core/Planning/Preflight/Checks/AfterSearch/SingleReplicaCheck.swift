@@ -47,10 +47,11 @@ extension WorkloadID {
     /// - Parameters:
     ///   - workload: Its owner, if any, would revert a direct change of the replicas.
     ///   - autoscaler: The name of the HorizontalPodAutoscaler that sets the replicas.
-    fileprivate func singleReplicaFix(for pod: Pod, of workload: Workload?, _ autoscaler: String?) -> Message {
+    fileprivate func singleReplicaFix(for pod: Pod, of workload: Workload?, _ autoscaler: String?) -> LocalizableMessage
+    {
         let owner = workload?.owner
-        let acceptOutage: Message = "accept the outage, and choose a quiet time for it"
-        let addReplica: Message = "accept the outage; if it can run twice, add a replica first"
+        let acceptOutage: LocalizableMessage = "accept the outage, and choose a quiet time for it"
+        let addReplica: LocalizableMessage = "accept the outage; if it can run twice, add a replica first"
         // A LeaderWorkerSet creates one workload for each group, which the group's leader pod owns.
         if owner?.kind == "Pod" || workload?.isRecreated == true { return acceptOutage }
         if let owner { return "\(addReplica), in the \(owner.kind) \(owner.name) that manages the \(kind)" }
@@ -60,7 +61,7 @@ extension WorkloadID {
         guard isScalable else {
             return "\(addReplica), where the number of the \(kind) \(name) is set"
         }
-        let command: Message = "kubectl -n \(namespace) scale \(kind.lowercased()) \(name) --replicas=2"
+        let command: LocalizableMessage = "kubectl -n \(namespace) scale \(kind.lowercased()) \(name) --replicas=2"
         return "\(addReplica): \(command: command)"
     }
 }

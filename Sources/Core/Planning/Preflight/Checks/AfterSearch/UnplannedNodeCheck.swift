@@ -6,7 +6,7 @@ struct UnplannedNodeCheck: PreflightCheck {
     let search: WaveSearchOutcome
     let earlier: PreflightReport
 
-    private typealias ReasonNotToWait = (why: Message, fix: Message?)
+    private typealias ReasonNotToWait = (why: LocalizableMessage, fix: LocalizableMessage?)
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
@@ -47,8 +47,8 @@ struct UnplannedNodeCheck: PreflightCheck {
     private func unreportedRules(
         on node: Int,
         reported rules: [Finding.Rule],
-        _ start: inout WaveState,
-        _ end: inout WaveState
+        _ start: inout SearchState,
+        _ end: inout SearchState
     ) -> [PreflightObstacle] {
         var ignored: PlacementRules = []
         for rule in rules {
@@ -68,8 +68,8 @@ struct UnplannedNodeCheck: PreflightCheck {
     private func unreportedPods(
         on node: Int,
         except explainedPods: Set<Int>,
-        _ start: inout WaveState,
-        _ end: inout WaveState
+        _ start: inout SearchState,
+        _ end: inout SearchState
     ) -> [PreflightObstacle] {
         let unschedulable = start.unschedulable(of: node)
         let atStart = blockingPods(among: unschedulable, of: node, in: &start).filter { !explainedPods.contains($0) }
@@ -79,7 +79,7 @@ struct UnplannedNodeCheck: PreflightCheck {
     }
 
     /// Returns the unschedulable pods that cannot wait for their node. Marks the other ones as waiting in `state`.
-    private func blockingPods(among unschedulable: [Int], of node: Int, in state: inout WaveState) -> [Int] {
+    private func blockingPods(among unschedulable: [Int], of node: Int, in state: inout SearchState) -> [Int] {
         let mayFitLater = state.mendable(among: unschedulable, of: node)
         let cannotReturn = podsThatCannotReturn(among: unschedulable, to: node, in: state)
         let waiting = Set(
@@ -97,7 +97,7 @@ struct UnplannedNodeCheck: PreflightCheck {
     }
 
     /// Names each pod that fits on no other node. If each pod fits alone, names the rules that the pods break together.
-    private func explainFailure(of node: Int, in end: inout WaveState) -> [PreflightObstacle] {
+    private func explainFailure(of node: Int, in end: inout SearchState) -> [PreflightObstacle] {
         if let deadlock = waiverDeadlock(on: node, end) { return [deadlock] }
         let unschedulable = end.unschedulable(of: node)
         if unschedulable.isEmpty {
@@ -110,16 +110,16 @@ struct UnplannedNodeCheck: PreflightCheck {
     }
 
     /// Explains why each pod fits on no other node, and why it cannot wait for its own node.
-    private func obstacles(forPods pods: [Int], on node: Int, in state: inout WaveState) -> [PreflightObstacle] {
+    private func obstacles(forPods pods: [Int], on node: Int, in state: inout SearchState) -> [PreflightObstacle] {
         let cannotReturn = podsThatCannotReturn(among: pods, to: node, in: state)
-        return UnschedulableReasons(context, node, pods, in: &state).found.map { pod, reason in
+        return UnschedulableDiagnosis(context, node, pods, in: &state).found.map { pod, reason in
             var reason = reason
             if let noWait = reasonNotToWait(pod, for: node, in: state) {
                 reason.add(noWait, waitingFor: nodeName(node))
             } else if cannotReturn.contains(pod) {
-                let rule: Message =
+                let rule: LocalizableMessage =
                     state.relations.kind(of: pod).needs.isEmpty ? "topology spread" : "affinity to other pods"
-                let why: Message = ": once that is back, its \(rule) would keep it from there as well"
+                let why: LocalizableMessage = ": once that is back, its \(rule) would keep it from there as well"
                 reason.add((why, nil), waitingFor: nodeName(node))
             }
             return context.obstacle(
@@ -133,7 +133,7 @@ struct UnplannedNodeCheck: PreflightCheck {
     }
 
     /// Returns the pods that affinity or topology spread would keep off their own node, after all of them were evicted.
-    private func podsThatCannotReturn(among pods: [Int], to node: Int, in state: WaveState) -> Set<Int> {
+    private func podsThatCannotReturn(among pods: [Int], to node: Int, in state: SearchState) -> Set<Int> {
         let relations = state.relations
         let rules = relations.rulesAgainstReturn(of: pods.map { ($0, node) })
         if rules.isEmpty { return [] }
@@ -146,7 +146,7 @@ struct UnplannedNodeCheck: PreflightCheck {
     }
 
     /// Detects that a pod waits for its node because of a waiver, and its budget then blocks the other evictions there.
-    private func waiverDeadlock(on node: Int, _ end: WaveState) -> PreflightObstacle? {
+    private func waiverDeadlock(on node: Int, _ end: SearchState) -> PreflightObstacle? {
         let pods = end.podsOnNode[node]
         let waiting = pods.filter { context.indexed.fate[$0] == .mayWaitForNode }
         guard
@@ -173,7 +173,7 @@ struct UnplannedNodeCheck: PreflightCheck {
     /// Explains why the pod cannot wait for its node: it cannot return there, or a budget would be exceeded meanwhile.
     ///
     /// In the message, `why` directly follows the name of the node.
-    private func reasonNotToWait(_ pod: Int, for node: Int, in end: WaveState) -> ReasonNotToWait? {
+    private func reasonNotToWait(_ pod: Int, for node: Int, in end: SearchState) -> ReasonNotToWait? {
         guard context.mayWaitForNode(pod, for: node) else { return context.reasonNotToReturn(pod, to: node) }
         var reason: ReasonNotToWait?
         context.ledger.forEachLimit(of: pod) { limit in
@@ -199,12 +199,12 @@ struct UnplannedNodeCheck: PreflightCheck {
         for rules: PlacementRules,
         on node: Int,
         searchFailed: Bool = false,
-        in end: inout WaveState
+        in end: inout SearchState
     ) -> [PreflightObstacle] {
         var obstacles: [PreflightObstacle] = []
         for (rule, placementRule) in PlacementRules.told where rules.contains(placementRule) {
             guard let pod = examplePod(for: rule, on: node, in: end) else { continue }
-            for reason in UnschedulableReasons(context, node, [], in: &end).reasons(of: pod, rule) {
+            for reason in UnschedulableDiagnosis(context, node, [], in: &end).reasons(of: pod, rule) {
                 obstacles.append(context.obstacle(forUnschedulable: pod, on: node, reason, searchFailed: searchFailed))
             }
         }
@@ -212,7 +212,7 @@ struct UnplannedNodeCheck: PreflightCheck {
     }
 
     /// Picks a pod to which the rule applies. Pods with a waiver come last, because a second waiver would not help.
-    private func examplePod(for rule: Finding.Rule, on node: Int, in end: WaveState) -> Int? {
+    private func examplePod(for rule: Finding.Rule, on node: Int, in end: SearchState) -> Int? {
         let all = end.podsOnNode[node]
         let pods =
             all.filter { context.indexed.fate[$0] != .mayWaitForNode }

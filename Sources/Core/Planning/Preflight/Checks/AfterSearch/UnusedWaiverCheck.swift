@@ -33,7 +33,7 @@ struct UnusedWaiverCheck: PreflightCheck {
     }
 
     /// Explains why the waiver can never apply. Nil if it can.
-    private func reasonToReject(_ waiver: Waiver) -> Message? {
+    private func reasonToReject(_ waiver: Waiver) -> LocalizableMessage? {
         if !context.acceptsWaivers(for: waiver.rule) {
             return "does not count: no \(wording.pod) can wait for a node that is not to come back"
         }

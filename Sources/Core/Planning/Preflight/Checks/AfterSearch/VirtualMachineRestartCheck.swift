@@ -12,7 +12,7 @@ struct VirtualMachineRestartCheck: PreflightCheck {
         for node in nodes {
             for index in context.indexed.evictablePods[node] where restarting.contains(cluster.pods[index].id) {
                 let pod = cluster.pods[index]
-                let subject: Message = pod.workload.map { "\($0)" } ?? "\(pod.id)"
+                let subject: LocalizableMessage = pod.workload.map { "\($0)" } ?? "\(pod.id)"
                 result.add(
                     Finding(
                         rule: .singleReplica,

@@ -16,7 +16,9 @@ struct WaitingPodCheck: PreflightCheck {
         // Only a finding about placement counts here.
         // Other findings, such as `single-replica`, do not mention the wait.
         var reportedPods = Set(
-            earlierFindings.filter { $0.severity == .warning && Waivers.placeRules.contains($0.rule) }.compactMap(\.pod)
+            earlierFindings.filter { $0.severity == .warning && ActiveWaivers.placeRules.contains($0.rule) }.compactMap(
+                \.pod
+            )
         )
         for wave in waves {
             let waiting = wave.moves.filter { $0.from == $0.to && context.indexed.fate[$0.pod] != .ends }
@@ -112,11 +114,15 @@ struct WaitingPodCheck: PreflightCheck {
         }
     }
 
-    private func warnings(for pods: [Int], on node: Int, in end: inout WaveState, _ down: Set<WorkloadID>) -> [Finding]
-    {
+    private func warnings(
+        for pods: [Int],
+        on node: Int,
+        in end: inout SearchState,
+        _ down: Set<WorkloadID>
+    ) -> [Finding] {
         if pods.isEmpty { return [] }
         let unschedulable = Set(end.unschedulable(of: node))
-        let reasons = UnschedulableReasons(context, node, pods.filter(unschedulable.contains), in: &end)
+        let reasons = UnschedulableDiagnosis(context, node, pods.filter(unschedulable.contains), in: &end)
         return pods.map { pod in
             // A pod that would fit elsewhere alone waits because of the topology spread of the other pods.
             let waitsForSpread = !unschedulable.contains(pod) && !end.relations.kind(of: pod).spreads.isEmpty
@@ -156,13 +162,13 @@ struct WaitingPodCheck: PreflightCheck {
     }
 
     /// - Parameter workload: The workload that is down without the pod, if any.
-    private func consequence(for pod: Pod, on node: Int, _ workload: String?) -> Message {
+    private func consequence(for pod: Pod, on node: Int, _ workload: String?) -> LocalizableMessage {
         let home = nodeName(node)
         if pod.toleratesCordon {
             return
                 "it tolerates a cordon, so it comes back at once, and \(workload ?? "it") is down during the maintenance of \(home)"
         }
-        let outcome: Message = workload.map { "and \($0) is down" } ?? "and is away"
+        let outcome: LocalizableMessage = workload.map { "and \($0) is down" } ?? "and is away"
         return "it waits for \(home) \(outcome) \(context.waitDuration(for: node))"
     }
 }

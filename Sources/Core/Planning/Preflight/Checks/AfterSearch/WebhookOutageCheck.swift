@@ -7,7 +7,7 @@ import ClusterModel
 struct WebhookOutageCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
-    let draft: Draft
+    let draft: PlanDraft
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
@@ -38,7 +38,7 @@ struct WebhookOutageCheck: PreflightCheck {
     private func warning(for webhooks: [AdmissionWebhook], servedBy pod: Pod) -> Finding {
         let scope = webhooks.reduce(into: AdmissionWebhook.Scope()) { $0.formUnion($1.scope) }
         let coversPods = !scope.isDisjoint(with: [.pods, .somePods])
-        let effect: Message =
+        let effect: LocalizableMessage =
             scope.contains(.bindings)
             ? "the scheduler can place no pod"
             : scope.contains(.pods)
@@ -50,12 +50,13 @@ struct WebhookOutageCheck: PreflightCheck {
         // A validating and a mutating webhook often have the same name.
         let names = Set(webhooks.map(\.name)).sorted()
         let isRecreated = pod.workload.flatMap { cluster.workloads[$0] }?.isRecreated == true
-        let subject: Message =
+        let subject: LocalizableMessage =
             names.count == 1 ? "the webhook \(names[0])" : "\(names.count) webhooks, such as \(names[0])"
         let others = cluster.pods.count { $0.id != pod.id && $0.isHealthy && webhooks[0].isAnswered(by: $0) }
-        let servers: Message = others == 0 ? "\(pod.id) alone answers" : "\(pod.id) and \(others, "other pod") answer"
-        let moment: Message = others == 0 ? "while it moves" : "while they wait for their node"
-        let deadlock: Message = others > 0 && coversOwnPod ? ", and they cannot be recreated either" : ""
+        let servers: LocalizableMessage =
+            others == 0 ? "\(pod.id) alone answers" : "\(pod.id) and \(others, "other pod") answer"
+        let moment: LocalizableMessage = others == 0 ? "while it moves" : "while they wait for their node"
+        let deadlock: LocalizableMessage = others > 0 && coversOwnPod ? ", and they cannot be recreated either" : ""
         return Finding(
             rule: .loneWebhook,
             severity: .warning,

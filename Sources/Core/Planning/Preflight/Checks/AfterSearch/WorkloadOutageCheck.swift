@@ -3,7 +3,7 @@ import ClusterModel
 /// Warns if the budgets let one wave evict all pods of a workload, or so many that the workload loses its quorum.
 struct WorkloadOutageCheck: PreflightCheck {
     let context: PreflightContext
-    let draft: Draft
+    let draft: PlanDraft
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
@@ -87,7 +87,7 @@ struct WorkloadOutageCheck: PreflightCheck {
     }
 
     /// Explains why so many evictions are allowed at once.
-    private func cause(for limit: DisruptionLimit?) -> Message {
+    private func cause(for limit: DisruptionLimit?) -> LocalizableMessage {
         guard let limit else { return ", as nothing limits how many leave at once" }
         return limit.waived == nil ? "" : ", as the budget of \(limit.name) is waived"
     }
@@ -98,11 +98,11 @@ struct WorkloadOutageCheck: PreflightCheck {
         _ limit: DisruptionLimit?
     ) -> Finding {
         let nodes = Set(moves.map { nodeName($0.from) }).sorted()
-        let nodesText: Message =
+        let nodesText: LocalizableMessage =
             nodes.count > 2 ? "\(nodes.count) nodes" : nodes.map { "\($0)" }.joined(separator: " and ")
-        let budget: Message =
+        let budget: LocalizableMessage =
             limit.map { "\(context.title(of: $0)) lets" } ?? "no \(wording.budget) counts \(workload), which lets"
-        let change: Message? = limit.map {
+        let change: LocalizableMessage? = limit.map {
             $0.isDefault ? "lower the default budget to 1" : "\(wording.limiting) in \($0.name)"
         }
         return Finding(

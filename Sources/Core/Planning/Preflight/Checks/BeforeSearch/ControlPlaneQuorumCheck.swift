@@ -39,7 +39,7 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         let unavailable = unavailableMembers(of: store, among: members, except: nodeName(node))
         let available = members.count - 1 - unavailable.count
         guard available < majority, let first = unavailable.first else { return nil }
-        let quorum: Message = voters < members.count ? "a majority of its \(voters) voters" : "a majority"
+        let quorum: LocalizableMessage = voters < members.count ? "a majority of its \(voters) voters" : "a majority"
         return PreflightObstacle(
             node: node,
             rule: .controlPlaneQuorum,
@@ -98,15 +98,16 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
     /// A node that this run or user has cordoned still counts as available, because it is uncordoned after its
     /// maintenance.
     private func unavailability(of node: Node) -> UnavailableMember? {
-        let isWaived = Waivers.foreignRules.contains { context.waivers.waives($0, [node.name]) }
+        let isWaived = ActiveWaivers.foreignRules.contains { context.waivers.waives($0, [node.name]) }
         if !node.ready { return UnavailableMember(why: "\(node.name) is not Ready", fix: "repair \(node.name) first") }
         if let maintenance = context.externalMaintenance[node.name], maintenance.takesNodeOut, !isWaived {
-            let fix: Message = "wait until \(maintenance.worker) is done with \(node.name), then plan again"
+            let fix: LocalizableMessage = "wait until \(maintenance.worker) is done with \(node.name), then plan again"
             return UnavailableMember(why: maintenance.description(on: node.name), fix: fix)
         }
         if node.unschedulable, node.cordonOwner == nil, !isWaived, context.waivers.ownCordon(of: node.name) == nil {
-            let hint: Message = context.externalMaintenance[node.name].map { ", and \($0.description(on: "it"))" } ?? ""
-            let why: Message = "somebody has \(wording.cordoned) \(node.name)\(hint)"
+            let hint: LocalizableMessage =
+                context.externalMaintenance[node.name].map { ", and \($0.description(on: "it"))" } ?? ""
+            let why: LocalizableMessage = "somebody has \(wording.cordoned) \(node.name)\(hint)"
             return UnavailableMember(why: why, fix: "ask who did, and wait until they are done")
         }
         return nil
@@ -115,8 +116,8 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
 
 /// Why a control-plane node does not count as available, and how to fix that.
 private struct UnavailableMember {
-    var why: Message
-    var fix: Message
+    var why: LocalizableMessage
+    var fix: LocalizableMessage
 }
 
 extension UnavailableMember {
@@ -134,7 +135,7 @@ extension UnavailableMember {
                 fix: "look at the kubelet of \(node), and at its static pods" + (staticPods.map { " in \($0)" } ?? "")
             )
         case .withoutVote(let fault):
-            let condition = "\(VoteFault.condition)=False, \(fault.rawValue)"
+            let condition = "\(EtcdVoteProblem.condition)=False, \(fault.rawValue)"
             if fault == .learner {
                 self.init(
                     why: "the member of \(component) on \(node) has no vote yet (\(condition))",

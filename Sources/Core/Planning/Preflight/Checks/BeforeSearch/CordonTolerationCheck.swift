@@ -15,7 +15,7 @@ struct CordonTolerationCheck: PreflightCheck {
             }
             let pods = tolerant.map { context.indexed.pod($0) }
             guard let first = pods.first else { continue }
-            let message: Message =
+            let message: LocalizableMessage =
                 pods.count == 1
                 ? "\(first.id) tolerates a cordon: it may come back to \(nodeName(node)), and is then down during its maintenance"
                 : "\(pods.count, "pod"), such as \(first.id), tolerate a cordon: they may come back to \(nodeName(node)), "

@@ -16,7 +16,7 @@ struct DeletedVolumeCheck: PreflightCheck {
                     case .bound(let volumeName) = volume.binding
                 else { continue }
                 let (why, fix) = Self.advice(on: volume, volumeName)
-                let message: Message = "\(pod.id) on \(nodeName(node)) must stay: \(why)"
+                let message: LocalizableMessage = "\(pod.id) on \(nodeName(node)) must stay: \(why)"
                 result.add(
                     PreflightObstacle(
                         node: node,
@@ -32,7 +32,10 @@ struct DeletedVolumeCheck: PreflightCheck {
         return result
     }
 
-    private static func advice(on volume: Volume, _ volumeName: String) -> (why: Message, fix: Message) {
+    private static func advice(
+        on volume: Volume,
+        _ volumeName: String
+    ) -> (why: LocalizableMessage, fix: LocalizableMessage) {
         guard volume.deletion == .claim else {
             return (
                 "its PersistentVolume \(volumeName) has been deleted, and no node attaches it again",
@@ -40,7 +43,7 @@ struct DeletedVolumeCheck: PreflightCheck {
             )
         }
         let retainPatch = #"{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}"#
-        let command: Message = "kubectl patch pv \(volumeName) -p '\(retainPatch)'"
+        let command: LocalizableMessage = "kubectl patch pv \(volumeName) -p '\(retainPatch)'"
         return (
             "its claim \(volume.claim) has been deleted, and goes with its data as soon as no pod uses it",
             "copy the data to a new claim, and keep the volume until then: \(command: command)"

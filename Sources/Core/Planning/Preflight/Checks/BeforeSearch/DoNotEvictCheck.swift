@@ -14,7 +14,7 @@ struct DoNotEvictCheck: PreflightCheck {
             for pod in context.indexed.evictablePods[node] where context.indexed.marks[pod].contains(.veto) {
                 guard let annotation = cluster.pods[pod].veto else { continue }
                 let id = cluster.pods[pod].id
-                let message: Message =
+                let message: LocalizableMessage =
                     "\(id) on \(nodeName(node)) is not to be evicted, by its annotation \(annotation.rawValue)"
                 if cluster.pods[pod].isVetoed {
                     // A pod of a workload with replicas never ends by itself.
@@ -31,7 +31,7 @@ struct DoNotEvictCheck: PreflightCheck {
                         )
                     )
                 } else {
-                    let fix: Message = "nothing, if its owner knows: its controller recreates it"
+                    let fix: LocalizableMessage = "nothing, if its owner knows: its controller recreates it"
                     result.add(
                         Finding(
                             rule: .evictionForbidden,

@@ -14,7 +14,7 @@ struct EmptyBudgetCheck: PreflightCheck {
         for budget in context.ledger.emptyBudgets.map({ cluster.budgets[$0] }) {
             // Some operators keep a PDB for pods that they label only when needed.
             if budget.keeper != nil { continue }
-            let correction: Message = "correct its selector, or delete it"
+            let correction: LocalizableMessage = "correct its selector, or delete it"
             let owner = Self.likelyWorkload(of: budget, among: scaledToZero[budget.id.namespace, default: []])
             result.add(
                 Finding(

@@ -41,14 +41,14 @@ extension Node {
     /// Before a run deletes a NotReady kubeadm node, the run removes its etcd member.
     fileprivate var isMemberRemovedByRun: Bool { !ready && kubeletVersion?.distribution == nil && !isOfTalos }
 
-    fileprivate var memberRemovalFix: Message {
+    fileprivate var memberRemovalFix: LocalizableMessage {
         let (ifRunning, ifPoweredOff) = removalCommands
         return ready
             ? "once it is drained, run \(ifRunning) before you switch it off" : "if its machine is off, \(ifPoweredOff)"
     }
 
     /// The commands that remove the member: one for a running machine, and one for a powered-off machine.
-    private var removalCommands: (Message, Message) {
+    private var removalCommands: (LocalizableMessage, LocalizableMessage) {
         if kubeletVersion?.distribution == .k0s {
             return ("`k0s etcd leave` on it", "run `k0s etcd leave --peer-address ADDRESS` on another controller")
         }

@@ -5,14 +5,14 @@ struct EvictionRiskCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
 
-    private typealias Advice = (message: Message, fix: Message)
+    private typealias Advice = (message: LocalizableMessage, fix: LocalizableMessage)
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        var pods: [Caveat: [Int]] = [:]
+        var pods: [EvictionRisk: [Int]] = [:]
         // The pods are grouped by node here, because one risk, such as a quota, may affect all pods of a large cluster.
-        var podsByNode: [Caveat: [Int: [Int]]] = [:]
-        let risks = Caveats(cluster)
+        var podsByNode: [EvictionRisk: [Int: [Int]]] = [:]
+        let risks = EvictionRiskFinder(cluster)
         for node in nodes {
             for pod in context.indexed.evictablePods[node]
             where !context.indexed.marks[pod].contains(.bare)
@@ -48,7 +48,12 @@ struct EvictionRiskCheck: PreflightCheck {
     }
 
     /// Returns one obstacle for the pods without a waiver, and one for the pods with a waiver.
-    private func obstacles(for risk: Caveat, of pods: [Int], on node: Int, _ advice: Advice) -> [PreflightObstacle] {
+    private func obstacles(
+        for risk: EvictionRisk,
+        of pods: [Int],
+        on node: Int,
+        _ advice: Advice
+    ) -> [PreflightObstacle] {
         let waived = pods.filter { pod in
             context.waivers.answer(to: risk.rule, risk.subjects(of: context.indexed.pod(pod), on: nodeName(node)))
                 != nil
@@ -58,7 +63,7 @@ struct EvictionRiskCheck: PreflightCheck {
             guard let first = group.first else { return nil }
             let pod = context.indexed.pod(first).id
             let subjects = risk.subjects(of: context.indexed.pod(first), on: nodeName(node))
-            let others: Message =
+            let others: LocalizableMessage =
                 group.count == 1 ? "" : " and \(group.count - 1, "other \(wording.pod)") on \(nodeName(node))"
             return PreflightObstacle(
                 node: node,
@@ -72,7 +77,7 @@ struct EvictionRiskCheck: PreflightCheck {
     }
 
     /// - Parameter pods: All pods with this risk, on any node.
-    private func advice(on risk: Caveat, _ pods: [Int]) -> Advice {
+    private func advice(on risk: EvictionRisk, _ pods: [Int]) -> Advice {
         let first = context.indexed.pod(pods[0]).id
         switch risk {
         case .unknownField(let field):
@@ -93,7 +98,7 @@ struct EvictionRiskCheck: PreflightCheck {
                     ? "take resourceclaims,resourceclaimtemplates,resourceslices,deviceclasses into the snapshot as well"
                     : "make sure that another node has such devices free, and waive it"
             )
-        case .scheduler(Caveat.schedulerOfGKE):
+        case .scheduler(EvictionRisk.schedulerOfGKE):
             return (
                 "\(pods.count, "pod"), such as \(first), \(pods.count == 1 ? "is" : "are") placed by GKE's own "
                     + "scheduler, which prefers full nodes",
@@ -122,7 +127,7 @@ struct EvictionRiskCheck: PreflightCheck {
     }
 }
 
-extension Caveat {
+extension EvictionRisk {
     fileprivate var rule: Finding.Rule {
         switch self {
         case .unknownField: .unknownField
@@ -136,7 +141,7 @@ extension Caveat {
     }
 
     /// The severity of a risk that blocks no node. GKE's scheduler gets only a note, because users cannot check it.
-    fileprivate var severity: Finding.Severity { self == .scheduler(Caveat.schedulerOfGKE) ? .note : .warning }
+    fileprivate var severity: Finding.Severity { self == .scheduler(EvictionRisk.schedulerOfGKE) ? .note : .warning }
 
     /// Returns the names that a waiver may use. Empty if no waiver helps.
     fileprivate func subjects(of pod: Pod, on node: String) -> [String] {

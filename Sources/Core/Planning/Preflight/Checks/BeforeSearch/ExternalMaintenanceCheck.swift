@@ -58,7 +58,7 @@ struct ExternalMaintenanceCheck: PreflightCheck {
         return result
     }
 
-    private static func fix(for maintenance: ForeignWork, on node: String) -> Message {
+    private static func fix(for maintenance: ExternalMaintenance, on node: String) -> LocalizableMessage {
         if maintenance.hasFailed {
             return "\(maintenance.worker) has failed there and needs help: see its logs, then plan again"
         }
@@ -71,8 +71,9 @@ struct ExternalMaintenanceCheck: PreflightCheck {
     }
 
     /// Offers both choices for another run's cordon, because the cluster does not show whether that run was aborted.
-    private static func fix(forCordonOf owner: String, on node: String) -> Message {
-        let command: Message = "give the node back with `evenkeel uncordon \(node) --owner \(ShellWord.quoted(owner))`"
+    private static func fix(forCordonOf owner: String, on node: String) -> LocalizableMessage {
+        let command: LocalizableMessage =
+            "give the node back with `evenkeel uncordon \(node) --owner \(ShellQuoting.quoted(owner))`"
         return Node.isRun(owner)
             ? "\(command) if that run was aborted, else resume it" : "ask \(owner), or \(command)"
     }

@@ -17,10 +17,10 @@ struct JobBackoffLimitCheck: PreflightCheck {
             for pod in context.indexed.evictablePods[node] where context.indexed.pod(pod).isBatch {
                 let id = context.indexed.pod(pod).id
                 let group = cluster.workGroup(of: context.indexed.pod(pod))
-                let message: Message
-                var fix: Message = "use --jobs wait:DURATION"
+                let message: LocalizableMessage
+                var fix: LocalizableMessage = "use --jobs wait:DURATION"
                 if let (job, failures) = context.jobFailures(of: pod), failures.spare == 0 {
-                    let others: Message = group.map { $0 == job ? "" : ", and with it all of \($0)" } ?? ""
+                    let others: LocalizableMessage = group.map { $0 == job ? "" : ", and with it all of \($0)" } ?? ""
                     message =
                         "\(id): its Job allows no further failure (backoffLimit \(failures.limit)), and an eviction "
                         + "is one: the Job would end for good\(others)"

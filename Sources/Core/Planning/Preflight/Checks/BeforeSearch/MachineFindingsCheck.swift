@@ -39,10 +39,10 @@ struct MachineFindingsCheck: PreflightCheck {
     }
 }
 
-extension Policy {
+extension MaintenancePolicy {
     /// True if a waiver accepts this finding about a machine. A run uses this when it checks the machines again.
     package func waives(machineFinding finding: Finding, at moment: Instant) -> Bool {
         let subjects = [finding.subject, finding.node].compactMap(\.self)
-        return Waivers(policy: self, moment: moment).answer(to: finding.rule, subjects) != nil
+        return ActiveWaivers(policy: self, moment: moment).answer(to: finding.rule, subjects) != nil
     }
 }

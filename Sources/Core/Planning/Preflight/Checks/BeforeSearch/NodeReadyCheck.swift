@@ -34,8 +34,10 @@ struct NodeReadyCheck: PreflightCheck {
     }
 
     /// Terminating pods on a powered-off node keep their volumes, so their replacement pods cannot start.
-    private func poweredOffHint(for node: Node) -> Message {
-        guard wording == Terms(), cluster.pods(on: node.name).contains(where: \.terminating) else { return "" }
+    private func poweredOffHint(for node: Node) -> LocalizableMessage {
+        guard wording == OrchestratorWording(), cluster.pods(on: node.name).contains(where: \.terminating) else {
+            return ""
+        }
         return
             "; if its machine is off, `evenkeel drain \(node.name) --powered-off \(node.name)` lets its pods start elsewhere"
     }

@@ -19,7 +19,8 @@ struct OperatorBudgetCheck: PreflightCheck {
                 guard let manager = limit.keeper else { continue }
                 let isWaived = limit.waived != nil
                 let isRunning = !absent.contains { $0.name == manager.name }
-                let missingOperator: Message = isRunning ? "" : "; but no pod of \(manager.name) is in the cluster"
+                let missingOperator: LocalizableMessage =
+                    isRunning ? "" : "; but no pod of \(manager.name) is in the cluster"
                 result.add(
                     Finding(
                         rule: .operatorBudget,
@@ -45,7 +46,7 @@ struct OperatorBudgetCheck: PreflightCheck {
     private func longhornWarning() -> Finding? {
         let claims = cluster.volumes.values.filter { $0.onlyReplica == .anywhere }.map(\.claim)
         guard let first = claims.min(), !nodes.isEmpty else { return nil }
-        let subject: Message =
+        let subject: LocalizableMessage =
             claims.count == 1
             ? "the volume of claim \(first) was"
             : "\(claims.count) volumes, such as that of claim \(first), were"

@@ -34,7 +34,8 @@ struct OverlappingBudgetsCheck: PreflightCheck {
         let (first, firstBudget) = (pods[0], budgets[0])
         let pod = context.indexed.pod(first).id
         let names = budgets.map { "\(cluster.budgets[$0].id)" }.joined(separator: " and ")
-        let others: Message = pods.count == 1 ? "" : " and \(pods.count - 1, "other pod") on \(nodeName(node))"
+        let others: LocalizableMessage =
+            pods.count == 1 ? "" : " and \(pods.count - 1, "other pod") on \(nodeName(node))"
         return PreflightObstacle(
             node: node,
             rule: .twoBudgets,

@@ -12,8 +12,9 @@ struct PendingPodsCheck: PreflightCheck {
         }
         guard let first = pending.first else { return result }
         let sum = pending.reduce(Resources.zero) { $0 + cluster.pods[$1].requests }
-        let amounts: Message = "\(AmountText.text(sum.cpu, of: "cpu")) and \(AmountText.text(sum.memory, of: "memory"))"
-        let subject: Message =
+        let amounts: LocalizableMessage =
+            "\(ResourceQuantityFormatter.text(sum.cpu, of: "cpu")) and \(ResourceQuantityFormatter.text(sum.memory, of: "memory"))"
+        let subject: LocalizableMessage =
             pending.count == 1
             ? "1 \(wording.pod), \(cluster.pods[first].id), waits" : "\(pending.count) \(wording.pod)s wait"
         result.add(

@@ -51,7 +51,7 @@ struct ReleaseChangesCheck: PreflightCheck {
 
     /// Reports all old etcd members as one obstacle. No other control-plane node may be upgraded before them.
     private func report(
-        _ fact: ReleaseFact,
+        _ fact: ReleaseChange,
         onEtcdMembers affected: [Int],
         _ check: ReleaseCheck,
         into result: inout PreflightCheckResult
@@ -81,11 +81,11 @@ struct ReleaseChangesCheck: PreflightCheck {
             target.isOfLaterMinor(than: flags.version), !selectedServers.isEmpty,
             !isHandledByPlaybook(Self.emulationKey)
         else { return }
-        let message = Message(
+        let message = LocalizableMessage(
             "\(flags.summary): if it stays, the API servers do not behave as 1.\(target.minor), and the kubelets are too new"
                 as String
         )
-        let fix = Message("use the playbook kubeadm-upgrade, which removes it; or " + EmulationFlags.removal)
+        let fix = LocalizableMessage("use the playbook kubeadm-upgrade, which removes it; or " + EmulationFlags.removal)
         // Without a playbook, it is unknown whether the upgrade removes the flag.
         if context.playbook == nil {
             return result.add(Finding(rule: .versionNote, severity: .warning, message: message, fix: fix))
@@ -101,9 +101,11 @@ struct ReleaseChangesCheck: PreflightCheck {
     /// The kubeadm configuration names the flag without its dashes.
     private static let emulationKey = String(ComponentArgument.emulatedVersion.dropFirst(2))
 
-    private func blocksNodes(_ concern: Concern) -> Bool { concern.weight == .stops && !blocksOnlyAfterTrial(concern) }
+    private func blocksNodes(_ concern: UpgradeIssue) -> Bool {
+        concern.weight == .stops && !blocksOnlyAfterTrial(concern)
+    }
 
-    private func blocksOnlyAfterTrial(_ concern: Concern) -> Bool {
+    private func blocksOnlyAfterTrial(_ concern: UpgradeIssue) -> Bool {
         concern.weight == .stops && context.request.step?.kind == .trial && concern.isBeyondTrial
     }
 
@@ -117,12 +119,19 @@ struct ReleaseChangesCheck: PreflightCheck {
     /// - Parameters:
     ///   - affected: The nodes that cannot be upgraded because of the concern.
     ///   - isShared: True if several nodes have this concern. The suggested waiver then names the fact, not a node.
-    private func report(_ concern: Concern, on affected: [Int], isShared: Bool, into result: inout PreflightCheckResult)
-    {
+    private func report(
+        _ concern: UpgradeIssue,
+        on affected: [Int],
+        isShared: Bool,
+        into result: inout PreflightCheckResult
+    ) {
         let fact = concern.fact
         let rule = Finding.Rule(fact)
         // The node names are separate values in the message, so that the output can group equal findings.
-        var message = Message(stored: concern.message, naming: fact.isOfAllMembers ? [] : affected.map(nodeName))
+        var message = LocalizableMessage(
+            stored: concern.message,
+            naming: fact.isOfAllMembers ? [] : affected.map(nodeName)
+        )
         // A waiver in the plan of a trial upgrade also applies when the upgrade is finished.
         let isWaived = affected.allSatisfy { context.waivers.answer(to: rule, [fact.subject, nodeName($0)]) != nil }
         if !affected.isEmpty, blocksNodes(concern) || blocksOnlyAfterTrial(concern) && isWaived {
@@ -132,7 +141,7 @@ struct ReleaseChangesCheck: PreflightCheck {
                         node: node,
                         rule: rule,
                         subjects: isShared ? [fact.subject, nodeName(node)] : [nodeName(node), fact.subject],
-                        fact: FactReference(fact),
+                        fact: ReleaseChangeID(fact),
                         message: message,
                         fix: concern.fix
                     )
@@ -149,7 +158,7 @@ struct ReleaseChangesCheck: PreflightCheck {
                 rule: rule,
                 severity: concern.weight == .informs ? .note : .warning,
                 node: fact.isOfNodes ? affected.first.map(nodeName) : nil,
-                fact: FactReference(fact),
+                fact: ReleaseChangeID(fact),
                 message: message,
                 fix: concern.fix
             )
@@ -164,33 +173,46 @@ struct ReleaseChangesCheck: PreflightCheck {
     ) {
         let check = AddOnCheck(cluster, isManaged: isManaged)
         for old in check.tooOld(for: target.minor) {
-            result.add(Finding(rule: .addOn, severity: .warning, message: Message(old.message), fix: Message(old.fix)))
+            result.add(
+                Finding(
+                    rule: .addOn,
+                    severity: .warning,
+                    message: LocalizableMessage(old.message),
+                    fix: LocalizableMessage(old.fix)
+                )
+            )
         }
         guard changesMinor else { return }
         for missed in check.missedChecks(for: target.minor) { result.add(Finding(missed)) }
-        let fix: Message = "check other add-ons yourself"
-        result.add(Finding(rule: .addOn, severity: .note, message: Message(check.summary), fix: fix))
+        let fix: LocalizableMessage = "check other add-ons yourself"
+        result.add(Finding(rule: .addOn, severity: .note, message: LocalizableMessage(check.summary), fix: fix))
     }
 
-    private func missedChecks(_ target: Version, changesMinor: Bool) -> [MissedCheck] {
+    private func missedChecks(_ target: Version, changesMinor: Bool) -> [CheckSkippedForMissingData] {
         var missed = cluster.evidence.missedChecks
         if changesMinor, let beyond = ReleaseTable.kubernetes.missedCheck(for: target.minor) { missed.append(beyond) }
         for (node, reason) in cluster.evidence.unreadNodes.sorted(by: { $0.key < $1.key }) {
-            let check: Message = "the kubelet's arguments on \(node)"
-            missed.append(MissedCheck(check, because: "\(reason)", fix: "make SSH and sudo work there, and plan again"))
+            let check: LocalizableMessage = "the kubelet's arguments on \(node)"
+            missed.append(
+                CheckSkippedForMissingData(
+                    check,
+                    because: "\(reason)",
+                    fix: "make SSH and sudo work there, and plan again"
+                )
+            )
         }
         return missed
     }
 }
 
-extension Campaign {
+extension PlanRequest {
     /// The version of the components that will start. A trial has no target version, because its kubelets stay.
     fileprivate var targetRelease: Version? { targetVersion ?? (step?.kind == .trial ? step?.to : nil) }
 }
 
 extension Finding.Rule {
     /// The rule under which a change in a Kubernetes release is reported and waived.
-    package init(_ fact: ReleaseFact) {
+    package init(_ fact: ReleaseChange) {
         self =
             switch fact.kind {
             case .api: .removedAPI

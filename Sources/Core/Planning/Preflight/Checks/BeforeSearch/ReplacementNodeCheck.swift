@@ -14,7 +14,7 @@ struct ReplacementNodeCheck: PreflightCheck {
             return result
         }
         if !context.indexed.isOpen[index] {
-            let state: Message = cluster.nodes[index].ready ? "is \(wording.cordoned)" : "is not Ready"
+            let state: LocalizableMessage = cluster.nodes[index].ready ? "is \(wording.cordoned)" : "is not Ready"
             for node in nodes {
                 result.add(
                     PreflightObstacle(

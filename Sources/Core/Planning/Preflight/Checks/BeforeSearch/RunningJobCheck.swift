@@ -13,7 +13,7 @@ struct RunningJobCheck: PreflightCheck {
                 let id = cluster.pods[pod].id
                 let isOfJob = context.indexed.marks[pod].contains(.job)
                 let isBare = context.indexed.marks[pod].contains(.bare)
-                let description: Message =
+                let description: LocalizableMessage =
                     isOfJob
                     ? "is a \(wording.pod) of a Job" : "runs until its work is done, as the \(wording.pod)s of Jobs do"
                 result.add(

@@ -41,7 +41,7 @@ struct SlowShutdownCheck: PreflightCheck {
     }
 
     private func report(slowPod pod: Pod, on node: Int, into result: inout PreflightCheckResult) {
-        let time = AmountText.duration(Double(pod.gracePeriod))
+        let time = ResourceQuantityFormatter.duration(Double(pod.gracePeriod))
         let mayEndSooner = pod.gracePeriod >= Self.unlimitedGracePeriod || isReplacedMeanwhile(pod)
         if mayEndSooner, context.waivers.answer(to: .slowShutdown, pod.waiverSubjects) == nil {
             result.add(warning(forSlowPod: pod.id, time, on: node))
@@ -54,7 +54,7 @@ struct SlowShutdownCheck: PreflightCheck {
                 pod: pod.id,
                 message:
                     "\(pod.id) \(pod.terminating ? "is ending, and may take" : "may take") \(time) to end, "
-                    + "and a drain is given \(AmountText.duration(context.estimates.drainLimit))",
+                    + "and a drain is given \(ResourceQuantityFormatter.duration(context.estimates.drainLimit))",
                 fix:
                     "set timeouts.drain to more than \(time), or waive it if the \(wording.pod) ends sooner in practice"
             )
@@ -76,7 +76,7 @@ struct SlowShutdownCheck: PreflightCheck {
             pod: pod,
             message:
                 "\(pod) may take up to \(time) to end: the drain of \(nodeName(node)) fails if it takes longer than "
-                + "\(AmountText.duration(context.estimates.drainLimit))",
+                + "\(ResourceQuantityFormatter.duration(context.estimates.drainLimit))",
             fix: "nothing, if it ends sooner in practice; otherwise set timeouts.drain to more than \(time)"
         )
     }
@@ -95,7 +95,7 @@ struct SlowShutdownCheck: PreflightCheck {
                 $0 + Double(gracePeriods[$1])
             }
             guard seconds > context.estimates.drainLimit else { return nil }
-            let (id, time) = (cluster.pods[pods[0]].id, AmountText.duration(seconds))
+            let (id, time) = (cluster.pods[pods[0]].id, ResourceQuantityFormatter.duration(seconds))
             return PreflightObstacle(
                 node: node,
                 rule: .slowShutdown,
@@ -103,7 +103,7 @@ struct SlowShutdownCheck: PreflightCheck {
                 message:
                     "\(id) and \(pods.count - 1, "other \(wording.pod)") on \(nodeName(node)) may take \(time) to end, as "
                     + "\(limit.name) lets only \(limit.allowed) go at a time, and a drain is given "
-                    + "\(AmountText.duration(context.estimates.drainLimit))",
+                    + "\(ResourceQuantityFormatter.duration(context.estimates.drainLimit))",
                 fix:
                     "set timeouts.drain to more than \(time), or waive it if the \(wording.pod)s end sooner in practice"
             )
@@ -121,7 +121,7 @@ struct SlowShutdownCheck: PreflightCheck {
             rule: .slowShutdown,
             pod: id,
             message:
-                "\(id) should have ended \(AmountText.duration(delay.seconds)) ago, and is still on \(node.name): a drain "
+                "\(id) should have ended \(ResourceQuantityFormatter.duration(delay.seconds)) ago, and is still on \(node.name): a drain "
                 + "would wait for it in vain",
             fix: pod.finalizers.isEmpty
                 ? "look at its containers and volumes on \(node.name), and once they have ended: "

@@ -15,7 +15,7 @@ struct SnapshotCheck: PreflightCheck {
     }
 
     private func finding(forMissing kind: Cluster.ObjectKind) -> Finding {
-        let (effect, resources): (Message, String) =
+        let (effect, resources): (LocalizableMessage, String) =
             switch kind {
             case .volumes: ("pods are taken to reach their volumes from every node", "pv,pvc,storageclass")
             case .volumeLimits: ("nodes are taken to attach any number of volumes", "csinodes")
@@ -25,7 +25,8 @@ struct SnapshotCheck: PreflightCheck {
             case .nodes: ("nothing can be planned", "nodes")
             case .pods: ("what runs in other namespaces is not counted", "pods")
             }
-        let gap: Message = kind == .pods ? "has only the pods of \(namespacesText)" : "holds no \(kind.rawValue)"
+        let gap: LocalizableMessage =
+            kind == .pods ? "has only the pods of \(namespacesText)" : "holds no \(kind.rawValue)"
         return Finding(
             rule: .missingKind,
             severity: .warning,
@@ -43,7 +44,7 @@ struct SnapshotCheck: PreflightCheck {
 
     /// Returns one finding for each kind of note, with the number of such notes.
     private func findingsForSourceNotes() -> [Finding] {
-        var groups: [(fix: Message, severity: Finding.Severity, text: Message, count: Int)] = []
+        var groups: [(fix: LocalizableMessage, severity: Finding.Severity, text: LocalizableMessage, count: Int)] = []
         for source in cluster.notes {
             guard let (fix, severity) = source.advice else { continue }
             if let index = groups.firstIndex(where: { $0.fix == fix }) {
@@ -53,7 +54,7 @@ struct SnapshotCheck: PreflightCheck {
             }
         }
         return groups.map { group in
-            let more: Message = group.count == 1 ? "" : " (and \(group.count - 1) more like it)"
+            let more: LocalizableMessage = group.count == 1 ? "" : " (and \(group.count - 1) more like it)"
             return Finding(rule: .oddObject, severity: group.severity, message: group.text + more, fix: group.fix)
         }
     }
@@ -72,14 +73,14 @@ struct SnapshotCheck: PreflightCheck {
 }
 
 extension Finding {
-    init(_ missed: MissedCheck) {
+    init(_ missed: CheckSkippedForMissingData) {
         self.init(rule: .notChecked, severity: .warning, message: missed.message, fix: missed.fix)
     }
 }
 
-extension SourceNote {
+extension SnapshotWarning {
     /// The fix and the severity of the note. Nil if the note is already reported as a missed check.
-    fileprivate var advice: (fix: Message, severity: Finding.Severity)? {
+    fileprivate var advice: (fix: LocalizableMessage, severity: Finding.Severity)? {
         switch self {
         case .unknownNode: ("take the nodes and the pods at the same moment", .warning)
         case .ownerCycle: ("correct the ownerReferences", .note)

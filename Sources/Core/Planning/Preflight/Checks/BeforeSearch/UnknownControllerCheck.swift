@@ -13,7 +13,7 @@ struct UnknownControllerCheck: PreflightCheck {
             for (kind, pods) in podsByControllerKind(on: node).sorted(by: { $0.key < $1.key }) {
                 guard let first = pods.first else { continue }
                 let pod = context.indexed.pod(first).id
-                let subject: Message =
+                let subject: LocalizableMessage =
                     pods.count == 1
                     ? "\(pod) on \(nodeName(node)) belongs"
                     : "\(pods.count, "pod") on \(nodeName(node)), such as \(pod), belong"
@@ -52,7 +52,7 @@ struct UnknownControllerCheck: PreflightCheck {
     }
 
     /// A workflow or a build is often lost when its pod is evicted.
-    private var batchFix: Message {
+    private var batchFix: LocalizableMessage {
         guard case .wait = context.waivers.policy.jobs else {
             return "wait until it has ended, or let the drain wait for it: --jobs wait:30m"
         }
@@ -60,7 +60,7 @@ struct UnknownControllerCheck: PreflightCheck {
     }
 
     /// Batch pods that work together on several nodes usually need each other, as in distributed training.
-    private func groupWarning(for pod: Int, _ batchGroups: [WorkloadID: [Int]]) -> Message {
+    private func groupWarning(for pod: Int, _ batchGroups: [WorkloadID: [Int]]) -> LocalizableMessage {
         guard let group = cluster.workGroup(of: context.indexed.pod(pod)), let pods = batchGroups[group],
             Set(pods.compactMap { context.indexed.home[$0] }).count > 1
         else { return "" }

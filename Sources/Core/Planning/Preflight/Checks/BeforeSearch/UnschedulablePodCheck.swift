@@ -21,8 +21,9 @@ struct UnschedulablePodCheck: PreflightCheck {
                 }
                 guard var reason = context.permanentReason(for: pod, on: node) else { continue }
                 if context.indexed.soleNodeWebhookPods.contains(context.indexed.pod(pod).id) {
-                    let why: Message = ": it alone answers a webhook without which no node can be uncordoned"
-                    let fix: Message = "give the webhook a second replica on another node, if it can run twice"
+                    let why: LocalizableMessage = ": it alone answers a webhook without which no node can be uncordoned"
+                    let fix: LocalizableMessage =
+                        "give the webhook a second replica on another node, if it can run twice"
                     reason.add((why, fix), waitingFor: nodeName(node))
                 }
                 if let noReturn = context.reasonNotToReturn(pod, to: node) {

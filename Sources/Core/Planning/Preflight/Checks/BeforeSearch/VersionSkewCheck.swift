@@ -36,7 +36,7 @@ struct VersionSkewCheck: PreflightCheck {
             return
         }
         if let other = target.distribution, version.cannotBecome(target) {
-            let alternative: Message = version.distribution.map { ", or name a release of \($0.name)" } ?? ""
+            let alternative: LocalizableMessage = version.distribution.map { ", or name a release of \($0.name)" } ?? ""
             result.add(
                 PreflightObstacle(
                     node: node,
@@ -126,7 +126,7 @@ struct VersionSkewCheck: PreflightCheck {
             }
             let ahead = target.minorsAhead(of: version)
             if let ahead, ahead <= 1 { continue }
-            let distance: Message = ahead.map { "\($0) minors ahead" } ?? "another major"
+            let distance: LocalizableMessage = ahead.map { "\($0) minors ahead" } ?? "another major"
             for node in servers {
                 result.add(
                     PreflightObstacle(
@@ -164,7 +164,7 @@ struct VersionSkewCheck: PreflightCheck {
         }
         guard let firstTooOld else { return }
         let worker = nodeName(firstTooOld.node)
-        let lag: Message =
+        let lag: LocalizableMessage =
             firstTooOld.version.map { "\(worker) at \($0) is too far behind \(newest)" }
             ?? "\(worker) states no version"
         for node in upgradedServers {
@@ -181,7 +181,8 @@ struct VersionSkewCheck: PreflightCheck {
 
     /// An old NotReady node blocks nothing, because its kubelet may never run again.
     private func warning(forOldNotReadyNode node: Int, _ newest: Version) -> Finding {
-        let version: Message = cluster.nodes[node].kubeletVersion.map { "its kubelet \($0)" } ?? "its kubelet"
+        let version: LocalizableMessage =
+            cluster.nodes[node].kubeletVersion.map { "its kubelet \($0)" } ?? "its kubelet"
         return Finding(
             rule: .versionSkew,
             severity: .warning,
@@ -193,7 +194,7 @@ struct VersionSkewCheck: PreflightCheck {
     }
 
     private func obstacle(forOldNode node: Int, _ version: Version, _ newest: Version) -> PreflightObstacle {
-        let behind: Message = newest.minorsAhead(of: version).map { "\($0) minors" } ?? "a major"
+        let behind: LocalizableMessage = newest.minorsAhead(of: version).map { "\($0) minors" } ?? "a major"
         return PreflightObstacle(
             node: node,
             rule: .versionSkew,
@@ -209,7 +210,8 @@ struct VersionSkewCheck: PreflightCheck {
         // If no version of an API server is known, the newest kubelet gives a lower bound for it.
         let known = oldest ?? cluster.nodes.compactMap(\.kubeletVersion).max()
         if let known, !target.isOfLaterMinor(than: known) { return }
-        let why: Message = oldest.map { "an API server runs \($0)" } ?? "the version of the API server is not known"
+        let why: LocalizableMessage =
+            oldest.map { "an API server runs \($0)" } ?? "the version of the API server is not known"
         for node in nodes where !context.indexed.servesAPI(node) {
             result.add(
                 PreflightObstacle(
@@ -222,8 +224,8 @@ struct VersionSkewCheck: PreflightCheck {
         }
     }
 
-    private func serverUpgradeFix(_ target: Version, isKnown: Bool) -> Message {
-        let toMinor: Message = "to \(target.major).\(target.minor) first"
+    private func serverUpgradeFix(_ target: Version, isKnown: Bool) -> LocalizableMessage {
+        let toMinor: LocalizableMessage = "to \(target.major).\(target.minor) first"
         if !isKnown {
             return "name the API server's version with --server-version, or add what `kubectl version -o json` writes "
                 + "to --snapshot"
@@ -244,7 +246,7 @@ struct VersionSkewCheck: PreflightCheck {
     private func allowedLag(_ server: Version) -> Int { context.upgradeRules.allowedLag(ofServer: server.minor) }
 
     /// Returns the oldest minor version that a kubelet may have with this API server.
-    private func oldestAllowed(_ server: Version) -> Message {
+    private func oldestAllowed(_ server: Version) -> LocalizableMessage {
         "\(server.major).\(max(0, server.minor - allowedLag(server)))"
     }
 }

@@ -1,0 +1,170 @@
+import ClusterModel
+import Foundation
+import Kubernetes
+import Planning
+import Reporting
+import Rollout
+import Simulation
+import TestSupport
+
+/// How long a campaign takes from its first cordon to its last node's return, in virtual time, by the production runner and
+/// by what others do.
+///
+/// Without a snapshot: a cluster of 30 nodes as a shop has it, with 3 out at once, and made ones of 60, 200 and 1,000 nodes
+/// with a tenth of them out.
+func benchmarkCampaignLength(arguments: [String]) async throws {
+    if let snapshot = arguments.first {
+        let seeds = option("--seeds", of: arguments).flatMap { Int($0) } ?? 20
+        let maxOut = option("--out", of: arguments).flatMap { CountOrPercent($0) } ?? .percent(10)
+        return await RunDurationComparison(try SnapshotReader.read(paths: [snapshot]), maxOut: maxOut).measure(
+            seeds: seeds
+        )
+    }
+    let data = Project.file("Benchmarks/Data/thirty-nodes.json")
+    await RunDurationComparison(try SnapshotReader.read(paths: [data.path]), maxOut: .count(3)).measure(seeds: 40)
+    for (nodes, seeds) in [(60, 20), (200, 10), (1000, 2)] {
+        let file = FileManager.default.temporaryDirectory.appending(path: "fleet-\(UUID().uuidString).json")
+        defer { try? FileManager.default.removeItem(at: file) }
+        var maker = SnapshotGenerator(nodes: nodes, pods: nodes * 6)
+        try maker.write(to: file)
+        let cluster = try SnapshotReader.read(paths: [file.path])
+        await RunDurationComparison(cluster, maxOut: .percent(10)).measure(seeds: seeds)
+    }
+}
+
+private func option(_ name: String, of arguments: [String]) -> String? {
+    arguments.firstIndex(of: name).flatMap { $0 + 1 < arguments.count ? arguments[$0 + 1] : nil }
+}
+
+/// One cluster, whose nodes are all to be served.
+private struct RunDurationComparison {
+    private let ground: SimulationInput
+    private let plan: Plan
+    private let limit: Int
+
+    /// - Parameter maxOut: how many nodes may be out at once.
+    init(_ cluster: Cluster, maxOut: CountOrPercent) {
+        ground = SimulationInput(cluster)
+        let policy = MaintenancePolicy(maxOut: maxOut, defaultBudget: nil)
+        plan = Planner(
+            cluster: cluster,
+            policy: policy,
+            campaign: PlanRequest(purpose: .service),
+            createdAt: SimulatedCluster.start
+        ).plan()
+        limit = policy.nodesOut(of: cluster.nodes.count)
+    }
+
+    /// One campaign, beside the least that it could take.
+    private struct SimulatedRunResult: Sendable {
+        var fleet: SimulatedCluster
+        var isDone: Bool
+        var least: Double
+
+        var minutes: Double { isDone ? fleet.end.since(SimulatedCluster.start) / .seconds(60) : .infinity }
+        var ratio: Double { minutes * 60 / least }
+    }
+
+    private typealias DrainStrategy = @Sendable (SimulatedCluster) -> (SimulatedCluster, isDone: Bool)
+
+    func measure(seeds: Int) async {
+        let pods = plan.nodes.compactMap(ground.node).reduce(0) { sum, node in sum + ground.home.count { $0 == node } }
+        print(
+            "\(plan.nodes.count) of \(ground.cluster.nodes.count) nodes with \(pods) pods, \(limit) out at once, "
+                + "\(plan.waves.count) waves, \(seeds) times"
+        )
+        var table = TextTable([
+            .left("WAY"), .right("MINUTES"), .right("BOUND"), .right("RATIO"), .right("P90"), .right("EVICTIONS A POD"),
+            .right("DARK S"), .right("STUCK"), .right("CPU S"),
+        ])
+        let (plan, limit) = (plan, limit)
+        func ours(
+            _ name: String,
+            _ pace: NextWaveStartPolicy,
+            ahead: Int = 0,
+            hasHistory: Bool = false
+        ) -> (String, DrainStrategy) {
+            (
+                "evenkeel, \(name)",
+                { fleet in
+                    let names = fleet.ground.cluster.nodes.map(\.name)
+                    let times = zip(names, fleet.times.earlier.map { Duration.seconds($0) })
+                    let history = Dictionary(uniqueKeysWithValues: hasHistory ? Array(times) : [])
+                    let expected = ExpectedDurations(serviceByNode: history)
+                    let played = SimulatedRunBackend.play(
+                        plan,
+                        pace: pace,
+                        drainAhead: ahead > 0 ? .count(ahead) : nil,
+                        expecting: expected,
+                        on: fleet
+                    )
+                    return (played.fleet, played.end == .finished)
+                }
+            )
+        }
+        var ways = [
+            ours("pace eager", .eager), ours("pace eager, second time", .eager, hasHistory: true),
+            ours("a quarter drained ahead", .eager, ahead: max(1, limit / 4)), ours("pace wave", .wave),
+        ]
+        ways += OtherToolStrategy.all.map { peer in (peer.name, { peer.play(plan, limit: limit, on: $0) }) }
+        for (name, way) in ways {
+            let cpu = ProcessResourceUsage.cpuSeconds
+            let outcomes = await outcomes(of: way, seeds: seeds)
+            table.add(
+                row(name, outcomes, pods: pods, cpu: ProcessResourceUsage.cpuSeconds - cpu).map { TextTable.Cell($0) }
+            )
+        }
+        print(table.render(color: false))
+        print(unknowing(seeds: seeds) + "\n")
+    }
+
+    /// Before the first campaign nobody knows the slow machines, and whoever starts one late waits for it.
+    private func unknowing(seeds: Int) -> String {
+        let nodes = plan.nodes.compactMap(ground.node)
+        let ratios = (1...UInt64(seeds)).flatMap { seed in
+            let least = RunDurationLowerBound(nodes, ground, SimulationScenario(ground, seed: seed), limit: limit)
+            var random = SplitMix(seed: seed)
+            return (1...50).map { _ in least.unknowing(using: &random) / least.seconds }
+        }.sorted()
+        return String(
+            format:
+                "Without knowing the slow machines, perfect use of all places takes %.2f times the bound (P90 %.2f).",
+            ratios[ratios.count / 2],
+            ratios[ratios.count * 9 / 10]
+        )
+    }
+
+    private func outcomes(of way: @escaping DrainStrategy, seeds: Int) async -> [SimulatedRunResult] {
+        let (ground, limit) = (ground, limit)
+        let nodes = plan.nodes.compactMap(ground.node)
+        return await withTaskGroup(of: SimulatedRunResult.self) { group in
+            for seed in 1...UInt64(seeds) {
+                group.addTask {
+                    let times = SimulationScenario(ground, seed: seed)
+                    let (fleet, isDone) = way(SimulatedCluster(ground, times))
+                    let least = RunDurationLowerBound(nodes, ground, times, limit: limit).seconds
+                    return SimulatedRunResult(fleet: fleet, isDone: isDone, least: least)
+                }
+            }
+            return await group.reduce(into: []) { $0.append($1) }
+        }
+    }
+
+    private func row(_ name: String, _ outcomes: [SimulatedRunResult], pods: Int, cpu: Double) -> [String] {
+        func share(_ values: [Double], _ part: Double) -> Double {
+            values.sorted()[min(values.count - 1, Int(Double(values.count) * part))]
+        }
+        func mean(_ value: (SimulatedRunResult) -> Double) -> Double {
+            outcomes.reduce(0) { $0 + value($1) } / Double(outcomes.count)
+        }
+        let ratios = outcomes.map(\.ratio)
+        return [
+            name, String(format: "%.0f", share(outcomes.map(\.minutes), 0.5)),
+            String(format: "%.0f", share(outcomes.map { $0.least / 60 }, 0.5)),
+            String(format: "%.2f", share(ratios, 0.5)), String(format: "%.2f", share(ratios, 0.9)),
+            String(format: "%.2f", mean { Double($0.fleet.evictions) } / Double(max(1, pods))),
+            String(format: "%.0f", mean(\.fleet.darkness)), "\(outcomes.count { !$0.isDone })",
+            String(format: "%.1f", cpu),
+        ]
+    }
+}

@@ -1,0 +1,58 @@
+import HeapModule
+import Simulation
+import TestSupport
+
+/// What no way to go about a campaign can beat with so many nodes out at once: the control plane takes its time, then
+/// the places, the scarcest budget or the slowest node take theirs.
+struct RunDurationLowerBound {
+    let seconds: Double
+    /// How long each worker is out at least.
+    private let workers: [Double]
+    private let controlPlane: Double
+    private let limit: Int
+
+    init(_ nodes: [Int], _ ground: SimulationInput, _ times: SimulationScenario, limit: Int) {
+        let planned = Set(nodes)
+        var onNode: [Int: [Int: [Int]]] = [:]
+        var ofWorkload: [Int: [Int]] = [:]
+        for pod in ground.pods.indices where planned.contains(ground.home[pod]) {
+            let (node, workload) = (ground.home[pod], ground.workload[pod])
+            onNode[node, default: [:]][workload, default: []].append(pod)
+            if !ground.isControlPlane[node] { ofWorkload[workload, default: []].append(pod) }
+        }
+        /// The last pods that a budget lets go need not be Ready again.
+        func leaving(_ workload: Int, _ pods: [Int]) -> Double {
+            let allowed = pods.map { ground.mayMiss(with: $0) ?? .max }.max() ?? .max
+            let atOnce = max(1, min(allowed, pods.count))
+            let readiness = pods.map { times.readiness(of: $0, visit: 0) }.sorted(by: >)
+            let grace = pods.reduce(0) { $0 + times.grace(of: $1, visit: 0) }
+            return (grace + readiness.dropFirst(atOnce).reduce(0, +)) / Double(atOnce)
+        }
+        func out(_ node: Int) -> Double {
+            let drains = onNode[node, default: [:]].map { workload, pods in
+                max(leaving(workload, pods), pods.map { times.grace(of: $0, visit: 0) }.max() ?? 0)
+            }
+            return times.service[node] + (drains.max() ?? 0)
+        }
+        workers = nodes.filter { !ground.isControlPlane[$0] }.map(out)
+        controlPlane = nodes.filter { ground.isControlPlane[$0] }.map(out).reduce(0, +)
+        self.limit = limit
+        let budgets = ofWorkload.map { workload, pods in
+            leaving(workload, pods) + (pods.map { times.service[ground.home[$0]] }.min() ?? 0)
+        }
+        let parts = [workers.reduce(0, +) / Double(limit), workers.max() ?? 0, budgets.max() ?? 0]
+        seconds = controlPlane + (parts.max() ?? 0)
+    }
+
+    /// The same for everybody who does not know which machines are slow: each place is taken again at once, by any node.
+    func unknowing(using random: inout SplitMix) -> Double {
+        var places = Heap(repeatElement(0.0, count: limit))
+        var end = 0.0
+        for length in workers.shuffled(using: &random) {
+            let back = (places.popMin() ?? 0) + length
+            places.insert(back)
+            end = max(end, back)
+        }
+        return max(seconds, controlPlane + end)
+    }
+}

@@ -1,0 +1,41 @@
+import ClusterModel
+import Foundation
+import Simulation
+import TestSupport
+
+extension SimulationScenario {
+    /// Times as the judge of campaigns has them: half of the nodes take 4 minutes, one in twenty 12, and one in sixty-six half an
+    /// hour. Pods are gone after 5 to 30 s, and their successors Ready after 10 to 60 s.
+    init(_ ground: SimulationInput, seed: UInt64) {
+        var random = SplitMix(seed: seed)
+        let nodes = ground.cluster.nodes.count
+        func between(_ least: Double, _ most: Double) -> Double { .random(in: least..<most, using: &random) }
+        func bell() -> Double { sqrt(-2 * log(between(1e-12, 1))) * cos(2 * .pi * between(0, 1)) }
+        let service = (0..<nodes).map { _ in
+            let usual = 240 * exp(bell() * log(3) / 1.645)
+            return between(0, 1) < 0.015 ? 1800 : usual
+        }
+        let grace = ground.pods.map { _ in (0..<Self.visits).map { _ in between(5, 30) } }
+        let readiness = ground.pods.map { _ in (0..<Self.visits).map { _ in between(10, 60) } }
+        let ties = (0..<Self.turns * nodes).map { _ in between(0, 1) }
+        let shuffled = Array(0..<nodes).shuffled(using: &random)
+        // Mostly within a quarter of it.
+        let earlier = service.map { $0 * exp(bell() / 4) }
+        self.init(
+            service: service,
+            earlier: earlier,
+            grace: grace,
+            readiness: readiness,
+            ties: ties,
+            shuffled: shuffled
+        )
+    }
+}
+
+extension SimulatedCluster {
+    /// Seconds in which a workload of several pods had none.
+    var darkness: Double {
+        outages.filter { ground.replicas[$0.key] > 1 }.values.joined()
+            .reduce(0) { $0 + $1.upperBound.since($1.lowerBound) / .seconds(1) }
+    }
+}

@@ -1,0 +1,94 @@
+import ClusterModel
+import Foundation
+import Simulation
+import Subprocess
+import SystemPackage
+
+/// The program itself on a big practice cluster: plans to replace a node, and carries that out.
+///
+/// `campaign [NODES PODS]`; by default 5,000 nodes with 150,000 pods.
+func benchmarkCampaign(arguments: [String]) async throws {
+    let numbers = arguments.compactMap { Int($0) }
+    let (nodes, pods) = numbers.count == 2 ? (numbers[0], numbers[1]) : (5_000, 150_000)
+    let folder = FileManager.default.temporaryDirectory.appending(path: "benchmark-\(UUID().uuidString)")
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    defer { try? FileManager.default.removeItem(at: folder) }
+    let server = FakeAPIServer(cluster: try practiceCluster(nodes: nodes, pods: pods, in: folder))
+    print("campaign: a node's replacement in a practice cluster of \(nodes) nodes and \(pods) pods, over HTTP")
+    try await withThrowingTaskGroup(of: Void.self) { group in
+        defer { group.cancelAll() }
+        group.addTask { try await server.run() }
+        let kubeconfig = folder.appending(path: "kubeconfig")
+        try await server.kubeconfig().write(to: kubeconfig, atomically: true, encoding: .utf8)
+        let program = ProgramUnderTest(folder: folder, options: ["--kubeconfig", kubeconfig.path])
+        let plan = try await program.measure("plan", count: pods, ["plan", "replace", "node-7", "--output", "json"])
+        let run = try await program.measure(
+            "run",
+            count: pods,
+            [
+                "run", folder.appending(path: "plan").path, "--state-dir", folder.appending(path: "state").path,
+                "--quiet",
+            ]
+        )
+        print(BenchmarkMeasurement.table(of: [plan, run]))
+    }
+}
+
+/// One whose workloads have settled.
+func practiceCluster(nodes: Int, pods: Int, in folder: URL) throws -> FakeKubernetes {
+    let file = folder.appending(path: "snapshot.json")
+    var maker = SnapshotGenerator(nodes: nodes, pods: pods)
+    try maker.write(to: file)
+    let snapshot = try FakeAPIJSONValue(parsing: Array(Data(contentsOf: file)))
+    try FileManager.default.removeItem(at: file)
+    let now = Instant(milliseconds: Int64(Date.now.timeIntervalSince1970 * 1_000))
+    var cluster = FakeKubernetes(seed: 1, startingAt: now)
+    for object in snapshot["items"]?.array ?? [] { cluster.create(object) }
+    cluster.settle()
+    return cluster
+}
+
+/// The release build of the command, which lies beside this one.
+struct ProgramUnderTest {
+    struct ExitError: Error, CustomStringConvertible {
+        let description: String
+    }
+
+    let folder: URL
+    let options: [String]
+
+    /// Its output lies in `folder` under `name`. The peak is that of all that were measured so far.
+    func measure(_ name: String, count: Int, _ arguments: [String]) async throws -> BenchmarkMeasurement {
+        let output = folder.appending(path: name)
+        try Data().write(to: output)
+        let program = Bundle.main.executableURL?.deletingLastPathComponent().appending(path: "evenkeel").path ?? ""
+        let clock = ContinuousClock()
+        let (start, before) = (clock.now, Self.children)
+        // Foundation's Process does not see the end of a program while an sshd that it has started still runs.
+        let result = try await Subprocess.run(
+            .path(FilePath(program)),
+            arguments: Arguments(arguments + options),
+            output: .fileDescriptor(try .open(FilePath(output.path), .writeOnly), closeAfterSpawningProcess: true),
+            error: .string(limit: 1 << 20)
+        )
+        guard result.terminationStatus.isSuccess else {
+            throw ExitError(
+                description: "evenkeel \(name) ended with \(result.terminationStatus): \(result.standardError)"
+            )
+        }
+        return BenchmarkMeasurement(
+            name: name,
+            count: count,
+            cpuSeconds: Self.children.cpu - before.cpu,
+            wallSeconds: start.duration(to: clock.now) / .seconds(1),
+            peakMemory: Self.children.peak
+        )
+    }
+
+    private static var children: (cpu: Double, peak: Double) {
+        var usage = rusage()
+        getrusage(RUSAGE_CHILDREN.rawValue, &usage)
+        let seconds = { (time: timeval) in Double(time.tv_sec) + Double(time.tv_usec) / 1e6 }
+        return (seconds(usage.ru_utime) + seconds(usage.ru_stime), Double(usage.ru_maxrss) / 1024)
+    }
+}

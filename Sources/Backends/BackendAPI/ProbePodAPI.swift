@@ -1,0 +1,26 @@
+package import ClusterModel
+
+/// Manages the probe pod: a small pod that is bound to a cordoned node, and shows whether the node can start pods.
+package protocol ProbePodAPI: Sendable {
+    /// Creates the node's probe pod. One that an earlier process left behind is deleted first.
+    func createProbePod(on node: String) async throws -> ProbePodCreationResult
+
+    /// - Parameter explain: also find out why the pod has not started, which costs another request.
+    func status(ofProbePod pod: PodID, explain: Bool) async throws -> ProbePodStatus
+
+    func deleteProbePod(_ pod: PodID) async throws
+}
+
+package enum ProbePodCreationResult: Hashable, Sendable {
+    case created(PodID)
+    /// A missing right, a quota or an admission policy refused the pod. This says nothing about the node.
+    case refused(reason: String)
+}
+
+package enum ProbePodStatus: Hashable, Sendable {
+    /// The container runtime has started the pod, and the network plugin has given it an address.
+    case started
+    case waiting(reason: String)
+    /// The pod was deleted or rejected before the node could try to start it.
+    case removed(reason: String)
+}

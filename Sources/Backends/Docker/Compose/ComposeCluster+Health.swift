@@ -1,0 +1,16 @@
+package import BackendAPI
+import ClusterModel
+
+/// What Compose hosts tell of their own health.
+extension ComposeCluster: HealthSource {
+    package var health: (any HealthSource)? { self }
+
+    package func healthReport() async throws -> HealthReport {
+        let cluster = try await snapshot()
+        var report = HealthReport(of: cluster)
+        for case .remark(let message, let fix, isWarning: true) in cluster.notes {
+            report.troubles.append(HealthProblem("hosts", .warning, "", "\(message)", fix: "\(fix)"))
+        }
+        return report
+    }
+}

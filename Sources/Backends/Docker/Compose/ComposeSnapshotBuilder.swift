@@ -1,0 +1,236 @@
+import ClusterModel
+
+/// Turns what the engines tell into the picture that planner and runs have of a cluster: hosts as nodes, services of the same
+/// project and name as workloads, containers as pods that cannot move.
+struct ComposeSnapshotBuilder {
+    let hosts: [ComposeHostState]
+    /// What people should know besides.
+    var remarks: [SnapshotWarning] = []
+    /// Somebody sends users to other hosts while one is away.
+    var hasBalancer = true
+
+    /// How many containers may be away at once, by a label on the service.
+    static let budgetLabel = "evenkeel.max-unavailable"
+    static let nameLabel = "compose-service"
+
+    func cluster() -> Cluster {
+        let wanted = hosts.flatMap { host in host.wanted.map { (host: host, container: $0) } }
+        let present = Dictionary(grouping: wanted) { $0.container.workload }
+        let doubts = doubts(about: present.mapValues { Set($0.map(\.host.name)) })
+        // A job that has failed everywhere is no service; of one that runs elsewhere, the copy is missed.
+        let all = hosts.flatMap { host in host.ended.map { (host: host, container: $0) } }
+        let ended = all.filter { present[$0.container.workload] != nil }
+        let gone = Dictionary(grouping: all.filter { present[$0.container.workload] == nil }) { $0.container.workload }
+        let services = Dictionary(grouping: wanted + ended.filter(\.container.hasFailed)) { $0.container.workload }
+        var cluster = Cluster(
+            nodes: hosts.map(Self.node),
+            pods: hosts.flatMap { pods(on: $0, doubts) },
+            workloads: services.map { Workload(id: $0.key, replicas: $0.value.count) }.sorted { $0.id < $1.id },
+            budgets: services.compactMap { budget($0.key, $0.value.map { ($0.host.name, $0.container) }) }
+                .sorted { $0.id < $1.id },
+            notes: notes(present.mapValues { $0.map(\.container) })
+                .union(ended.map { Self.remark(on: $0.container, of: $0.host.name) })
+                .union(gone.values.compactMap { Self.remark(onService: $0.map { ($0.host.name, $0.container) }) })
+                .union(remarkOnUsers(of: present.mapValues { $0.map(\.container) })).sorted { "\($0)" < "\($1)" }
+        )
+        cluster.store = "the hosts"
+        cluster.terms = Self.terms
+        return cluster
+    }
+
+    /// What people call things on such hosts.
+    private static let terms: OrchestratorWording = {
+        var terms = OrchestratorWording()
+        terms.pod = "container"
+        terms.budget = "limit"
+        terms.cordoned = "taken out of service"
+        terms.closed = "closed"
+        terms.eviction = "stop"
+        terms.evicted = "stopped"
+        terms.movesPods = false
+        terms.excluded = "where Compose does not start it"
+        terms.widening = "run its service on a second host as well"
+        terms.joining = ""
+        terms.limiting = "set the label \(budgetLabel) to 1"
+        terms.freeing = ""
+        return terms
+    }()
+
+    private static func node(_ host: ComposeHostState) -> Node {
+        let isOut = host.note?.isReturning == false
+        var node = Node(
+            name: host.name,
+            uid: host.info["ID"].text,
+            labels: ["kubernetes.io/hostname": host.name, "kubernetes.io/os": host.info["OSType"].text],
+            unschedulable: isOut,
+            cordonOwner: isOut ? host.note?.owner : nil,
+            ready: host.isReachable,
+            allocatable: Resources(
+                cpu: host.info["NCPU"].count * 1000,
+                memory: host.info["MemTotal"].count,
+                pods: mostContainers
+            ),
+            address: host.address
+        )
+        node.containerRuntime = "docker://\(host.info["ServerVersion"].text)"
+        return node
+    }
+
+    private static let mostContainers: Int64 = 10_000
+
+    /// Services that seem to run on one host alone, while another one has not answered since this program began.
+    ///
+    /// - Parameter places: the hosts of each service, as far as they are known.
+    private func doubts(about places: [WorkloadID: Set<String>]) -> [WorkloadID: EvictionRisk] {
+        guard let silent = hosts.first(where: { !$0.isReachable && $0.info == .null })?.name else { return [:] }
+        let caveat = EvictionRisk.forbidden(
+            why: "\(silent) does not answer, and may have the only other container of this service",
+            fix: "bring \(silent) back, or take it out of compose.hosts as long as it is away"
+        )
+        return places.filter { $0.value.count == 1 }.mapValues { _ in caveat }
+    }
+
+    /// A container that does not run is none, as a pod that was evicted is none.
+    private func pods(on host: ComposeHostState, _ doubts: [WorkloadID: EvictionRisk]) -> [Pod] {
+        let only = LabelSelector.Requirement(key: "metadata.name", operator: .in, values: [host.name])
+        return host.containers.filter(\.isRunning).map { container in
+            var pod = Pod(
+                id: PodID(
+                    namespace: container.project,
+                    name: "\(container.service)-\(container.number).\(host.name)"
+                ),
+                uid: container.id,
+                labels: [Self.nameLabel: container.service],
+                node: host.name,
+                // One whose host the balancer does not know yet serves nobody.
+                ready: container.isHealthy && host.isReachable && host.note?.isOver != false,
+                owner: OwnerReference(kind: WorkloadID.serviceKind, name: container.service),
+                workload: container.workload,
+                nodeAffinity: [NodeSelectorTerm(matchFields: [only])]
+            )
+            if let doubt = doubts[container.workload] { pod.caveats = [doubt] }
+            return pod
+        }
+    }
+
+    /// Without a label, a service may miss what it has on any one host.
+    private func budget(
+        _ workload: WorkloadID,
+        _ containers: [(host: String, container: ComposeContainer)]
+    )
+        -> DisruptionBudget?
+    {
+        let copies = Dictionary(grouping: containers, by: \.host).values.map(\.count).max() ?? 1
+        let label = containers.lazy.compactMap { $0.container.labels[Self.budgetLabel] }.first
+        let limit = label.flatMap { CountOrPercent($0) } ?? (copies > 1 ? .count(copies) : nil)
+        return limit.map { limit in
+            DisruptionBudget(
+                id: BudgetID(namespace: workload.namespace, name: workload.name),
+                selector: LabelSelector(matchLabels: [Self.nameLabel: workload.name]),
+                rule: .maxUnavailable(limit)
+            )
+        }
+    }
+
+    /// What Evenkeel does not see to on a host.
+    private static func remarks(on host: ComposeHostState) -> [SnapshotWarning] {
+        var notes: [SnapshotWarning] = []
+        if host.info["Swarm"]["LocalNodeState"].text == "active" {
+            notes.append(
+                .remark(
+                    "\(host.name) is part of a Docker Swarm, and its services are not seen here",
+                    fix: "name the swarm's managers under `swarm` in place of `compose`",
+                    isWarning: true
+                )
+            )
+        }
+        if let name = host.strangers.first {
+            notes.append(
+                .remark(
+                    "\(host.name) also runs containers that belong to no Compose service, such as \(name): a reboot ends them, "
+                        + "and only their restart policy brings them back",
+                    fix: "let work that must not be lost end first",
+                    isWarning: true
+                )
+            )
+        }
+        return notes
+    }
+
+    private static func remark(on container: ComposeContainer, of host: String) -> SnapshotWarning {
+        let compose = "docker compose -p \(container.project)"
+        return .remark(
+            "the container of \(container.project)/\(container.service) on \(host) has stopped, while others of that service run",
+            fix: "on \(host), start it with `\(compose) start \(container.service)`, or remove it with "
+                + "`\(compose) rm \(container.service)`",
+            isWarning: true
+        )
+    }
+
+    /// A service of which no container runs. One whose containers have all ended well may be a job that has done its work.
+    private static func remark(onService containers: [(host: String, container: ComposeContainer)]) -> SnapshotWarning?
+    {
+        let worst = containers.first { $0.container.hasFailed } ?? containers.first { !$0.container.hasSucceeded }
+        guard let (host, container) = worst ?? containers.first, let code = container.exitCode else { return nil }
+        let compose = "docker compose -p \(container.project)"
+        return .remark(
+            "no container of \(container.project)/\(container.service) runs: the one on \(host) has ended with exit code \(code)",
+            fix: "on \(host), look at `\(compose) logs \(container.service)`; then start it with "
+                + "`\(compose) start \(container.service)`, or remove it with `\(compose) rm \(container.service)`",
+            isWarning: worst != nil
+        )
+    }
+
+    private func remarkOnUsers(of services: [WorkloadID: [ComposeContainer]]) -> [SnapshotWarning] {
+        let published = services.filter { $0.value.contains(where: \.isPublished) }.keys.sorted()
+        guard !hasBalancer, let first = published.first else { return [] }
+        let others =
+            published.count == 1 ? " publishes" : " and \((published.count - 1).counted("other service")) publish"
+        return [
+            .remark(
+                "\(first.namespace)/\(first.name)\(others) ports, and the settings name no balancer: whoever uses them through "
+                    + "a host notices when that leaves",
+                fix:
+                    "tell Evenkeel your balancer, under `balancer` in the settings; without one, do it while few use them",
+                isWarning: true
+            )
+        ]
+    }
+
+    private func notes(_ services: [WorkloadID: [ComposeContainer]]) -> Set<SnapshotWarning> {
+        var notes = Set(remarks + hosts.flatMap(Self.remarks))
+        for (workload, containers) in services {
+            let name = "\(workload.namespace)/\(workload.name)"
+            if Set(containers.map(\.image)).count > 1 {
+                notes.insert(
+                    .remark(
+                        "\(name) runs different images on its hosts",
+                        fix: "deploy it everywhere before the maintenance, if that is no intention",
+                        isWarning: true
+                    )
+                )
+            }
+            if let value = containers.lazy.compactMap({ $0.labels[Self.budgetLabel] }).first,
+                CountOrPercent(value) == nil
+            {
+                notes.insert(
+                    .remark(
+                        "the label \(Self.budgetLabel)=\(value) of \(name) is not understood, and changes nothing",
+                        fix: "on \(name), set it to a number or a percentage, for example 1 or 25%",
+                        isWarning: true
+                    )
+                )
+            }
+            if containers.contains(where: { $0.health == .none }) {
+                notes.insert(
+                    .remark(
+                        "\(name) has no health check: it counts as healthy as soon as it runs",
+                        fix: "give it a `healthcheck`, so that its host gets users only when it can serve them",
+                        isWarning: false
+                    )
+                )
+            }
+        }
+        return notes
+    }
+}

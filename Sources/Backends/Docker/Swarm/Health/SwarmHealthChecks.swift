@@ -1,0 +1,157 @@
+import BackendAPI
+import ClusterModel
+
+/// What is wrong with a swarm, or would go wrong when its hosts are serviced.
+struct SwarmHealthChecks {
+    private(set) var all: [HealthProblem] = []
+    private let state: SwarmState
+    private let placement: SwarmPlacementRules
+
+    /// - Parameters:
+    ///   - nodes: the hosts, as the picture of the swarm has them.
+    ///   - isTaken: a run has the swarm at this moment; what it has lent is in good hands.
+    init(_ state: SwarmState, nodes: [Node], isTaken: Bool) {
+        self.state = state
+        placement = SwarmPlacementRules(nodes, state)
+        lookAtManagers()
+        lookAtHosts()
+        for service in state.services.sorted(by: { $0.name < $1.name }) where service.mode != .job { look(at: service) }
+        if !isTaken { lookForLoans() }
+    }
+
+    private mutating func add(
+        _ check: String,
+        _ severity: HealthProblem.Severity,
+        _ subject: String,
+        _ message: String,
+        fix: String
+    ) {
+        all.append(HealthProblem(check, severity, subject, message, fix: fix))
+    }
+
+    private func name(_ host: SwarmNode) -> String { state.hosts.name(of: host.id) ?? host.id }
+
+    private mutating func lookAtManagers() {
+        let managers = state.nodes.filter(\.isManager)
+        let bearable = (managers.count - 1) / 2
+        if bearable == 0 {
+            add(
+                "managers",
+                .warning,
+                "",
+                "the swarm has \(managers.count.counted("manager")): while one is away, nobody can change anything",
+                fix: "have three: `docker node promote HOST`"
+            )
+        } else if managers.count.isMultiple(of: 2) {
+            add(
+                "managers",
+                .note,
+                "",
+                "\(managers.count) managers bear no more failures than \(managers.count - 1)",
+                fix: "promote one more, or demote one"
+            )
+        }
+        let away = managers.filter { !$0.isReady }.map(name).sorted()
+        if !away.isEmpty, away.count >= bearable {
+            add(
+                "managers",
+                .broken,
+                away.joined(separator: ", "),
+                "of \(managers.count) managers \(away.count) are away: one more, and nobody can change the swarm",
+                fix: "bring them back, or replace them: `evenkeel plan replace \(away[0]) --with HOST --delete-node`"
+            )
+        }
+        if state.locksManagers {
+            add(
+                "autolock",
+                .note,
+                "",
+                "the managers lock themselves: after a reboot each waits for its key",
+                fix: "have the key at hand for `docker swarm unlock`"
+            )
+        }
+    }
+
+    private mutating func lookAtHosts() {
+        for host in state.nodes where host.availability != .active && host.labels[SwarmNode.ownerLabel] == nil {
+            add(
+                "closed-host",
+                .note,
+                name(host),
+                "takes no tasks: somebody has set it to \(host.availability.rawValue)",
+                fix: "open it once it may take some: `docker node update --availability active \(host.hostName)`"
+            )
+        }
+        let versions = Set(state.nodes.map(\.engineVersion)).sorted()
+        if versions.count > 1 {
+            add(
+                "engine-versions",
+                .note,
+                "",
+                "the hosts have engines of \(versions.count) versions: \(versions.joined(separator: ", "))",
+                fix: "bring them to one: `playbooks/docker-upgrade.yaml` does it host by host"
+            )
+        }
+    }
+
+    private mutating func look(at service: SwarmService) {
+        if let update = service.updateInTheWay {
+            add(
+                "update",
+                service.updateState.hasSuffix("paused") ? .broken : .note,
+                service.name,
+                "\(update.words): until that is over, its tasks cannot leave a host",
+                fix: update.fix
+            )
+        }
+        guard case .replicated(let replicas) = service.mode, replicas > 0 else { return }
+        let tasks = state.tasks.filter { $0.service == service.id && $0.isLive && !$0.isStopping }
+        lookForMissing(service, replicas, tasks)
+        let hosts = Set(tasks.compactMap(\.node))
+        if tasks.count > 1, let only = hosts.first, hosts.count == 1, placement.hasChoice(service) {
+            add(
+                "crowded-service",
+                .warning,
+                service.name,
+                "all its \(tasks.count) tasks are on \(state.hosts.name(of: only) ?? only): if that host fails, it is down",
+                fix: "spread them: `docker service update --force \(service.name)` starts them again, one after another"
+            )
+        }
+    }
+
+    private mutating func lookForMissing(_ service: SwarmService, _ replicas: Int, _ tasks: [SwarmTask]) {
+        let running = tasks.count { $0.state == .running }
+        if running >= replicas { return }
+        let trouble = tasks.first { !$0.trouble.isEmpty }.map { ": \($0.trouble)" } ?? ""
+        // Nobody makes a task that its restart policy has given up.
+        let isGivenUp = tasks.count < replicas && !service.replacesStopped
+        add(
+            "missing-tasks",
+            .broken,
+            service.name,
+            "\(running) of \(replicas) tasks are healthy\(trouble)",
+            fix: isGivenUp
+                ? "its restart policy has given them up: `docker service update --force \(service.name)` starts them again"
+                : "look at `docker service ps --no-trunc \(service.name)`"
+        )
+    }
+
+    /// What a run that never came to its end has left.
+    private mutating func lookForLoans() {
+        let wayOn = "continue with `evenkeel resume`, or undo with `evenkeel abort`"
+        var fixes: [(subject: String, fix: String)] = []
+        for host in state.nodes {
+            guard let owner = host.labels[SwarmNode.ownerLabel] else { continue }
+            let name = name(host)
+            fixes.append((name, "\(wayOn), or run `evenkeel uncordon \(name) --owner \(ShellQuoting.quoted(owner))`"))
+        }
+        fixes.sort { $0.subject < $1.subject }
+        for name in state.services.filter({ TemporaryServiceChange.isNoted(on: $0.spec) }).map(\.name).sorted() {
+            fixes.append((name, "\(wayOn); after a drain by hand the next run takes it back"))
+        }
+        for (subject, fix) in fixes {
+            let message = "a run or a drain of Evenkeel that is over has left it changed"
+            add("left-behind", .warning, subject, message, fix: fix)
+        }
+    }
+}

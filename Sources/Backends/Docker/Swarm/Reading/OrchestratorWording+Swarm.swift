@@ -1,0 +1,26 @@
+import ClusterModel
+
+extension OrchestratorWording {
+    /// As on Docker Swarm.
+    static let swarm: OrchestratorWording = {
+        var terms = OrchestratorWording()
+        terms.pod = "task"
+        terms.budget = "limit"
+        terms.cordoned = "paused or drained"
+        terms.closed = "paused"
+        terms.eviction = "move"
+        terms.evicted = "moved"
+        terms.volume = "the volume"
+        terms.server = "manager"
+        terms.scratch = "anonymous volumes"
+        terms.requests = "the reservations of its service"
+        terms.everywhere = "its service runs on each host, and stops last"
+        terms.excluded = "that the constraints or plugins of its service exclude"
+        terms.widening =
+            "change the constraints of its service, install its plugins on another host, or add a host that fits"
+        terms.joining = ""
+        terms.limiting = "set the label \(SwarmServiceMapper.budgetLabel) to 1"
+        terms.freeing = ""
+        return terms
+    }()
+}

@@ -1,0 +1,127 @@
+import ClusterModel
+import Foundation
+import Support
+
+/// Where the tasks of a service may run, as node affinity over what the hosts are.
+///
+/// The rules are those of swarmkit's scheduler (`manager/constraint`, `manager/scheduler/filter.go`).
+struct SwarmPlacementRules {
+    private let nodes: [Node]
+    private let hosts: [SwarmNode]
+    /// The plugins that the networks of each service need, by its id.
+    private let networks: [String: Set<DockerPlugin>]
+
+    /// - Parameter nodes: the hosts, each with the facts that constraints name as its labels.
+    init(_ nodes: [Node], _ state: SwarmState) {
+        (self.nodes, hosts) = (nodes, state.nodes)
+        networks = Dictionary(state.tasks.map { ($0.service, $0.plugins) }, uniquingKeysWith: { $0.union($1) })
+    }
+
+    /// Whether a service may run on more than one host.
+    func hasChoice(_ service: SwarmService) -> Bool {
+        let affinity = affinity(of: service)
+        return nodes.count { node in affinity.isEmpty || affinity.contains { $0.matches(node) } } > 1
+    }
+
+    /// Empty where every host will do.
+    func affinity(of service: SwarmService) -> [NodeSelectorTerm] {
+        let placement = service.template["Placement"]
+        var term = NodeSelectorTerm()
+        for constraint in placement["Constraints"].texts { add(constraint, to: &term) }
+        addPlugins(of: service, to: &term)
+        let platforms = placement["Platforms"].elements.map { requirements(of: $0) }
+        if platforms.isEmpty || platforms.contains(where: \.isEmpty) {
+            return term == NodeSelectorTerm() ? [] : [term]
+        }
+        return platforms.map { platform in
+            var term = term
+            term.matchExpressions += platform
+            return term
+        }
+    }
+
+    private func add(_ constraint: String, to term: inout NodeSelectorTerm) {
+        guard let sign = constraint.firstRange(of: "==") ?? constraint.firstRange(of: "!=") else { return }
+        let key = Self.key(constraint[..<sign.lowerBound].trimmingCharacters(in: .whitespaces))
+        let value = constraint[sign.upperBound...].trimmingCharacters(in: .whitespaces)
+        let isEqual = constraint[sign] == "=="
+        if key == "node.ip" {
+            let inside = nodes.filter { $0.address.map { IPAddressRange(value)?.contains($0) ?? false } ?? false }
+            let names = inside.map(\.name)
+            term.matchFields.append(
+                LabelSelector.Requirement(key: "metadata.name", operator: isEqual ? .in : .notIn, values: names)
+            )
+            return
+        }
+        // Case does not matter in values, and no host has what an unknown key asks for.
+        let present = Set(nodes.compactMap { $0.labels[key] }.filter { $0.lowercased() == value.lowercased() })
+        let isKnown = HostConstraintLabels.knows(key)
+        term.matchExpressions.append(
+            LabelSelector.Requirement(
+                key: key,
+                operator: isEqual || !isKnown ? .in : .notIn,
+                values: isKnown ? present.union([value]).sorted() : []
+            )
+        )
+    }
+
+    private func addPlugins(of service: SwarmService, to term: inout NodeSelectorTerm) {
+        let plugins = service.plugins.union(networks[service.id, default: []])
+        let lacking = Set(hosts.filter { host in !plugins.allSatisfy { $0.isThere(on: host) } }.map(\.id))
+        if lacking.isEmpty { return }
+        let names = nodes.filter { !lacking.contains($0.uid) }.map(\.name).sorted()
+        term.matchFields.append(LabelSelector.Requirement(key: "metadata.name", operator: .in, values: names))
+    }
+
+    /// The names of labels keep their case, all else has none.
+    private static func key(_ text: String) -> String {
+        for prefix in HostConstraintLabels.prefixes where text.lowercased().hasPrefix(prefix) {
+            return prefix + text.dropFirst(prefix.count)
+        }
+        return text.lowercased()
+    }
+
+    private func requirements(of platform: JSONValue) -> [LabelSelector.Requirement] {
+        let system = platform["OS"].text
+        let architecture = platform["Architecture"].text
+        var requirements: [LabelSelector.Requirement] = []
+        if !system.isEmpty {
+            requirements.append(
+                LabelSelector.Requirement(key: HostConstraintLabels.system, operator: .in, values: [system])
+            )
+        }
+        if !architecture.isEmpty {
+            let names = Self.sameArchitectures.first { $0.contains(architecture) } ?? [architecture]
+            requirements.append(
+                LabelSelector.Requirement(key: HostConstraintLabels.architecture, operator: .in, values: names)
+            )
+        }
+        return requirements
+    }
+
+    /// Images and machines call them by different names.
+    private static let sameArchitectures = [["amd64", "x86_64"], ["arm64", "aarch64"]]
+}
+
+/// What constraints may ask of a host, by their own names; people select hosts by the same.
+enum HostConstraintLabels {
+    static let system = "node.platform.os"
+    static let architecture = "node.platform.arch"
+    static let prefixes = ["node.labels.", "engine.labels."]
+    private static let names: Set<String> = ["node.id", "node.hostname", "node.role", system, architecture]
+
+    static func knows(_ key: String) -> Bool { names.contains(key) || prefixes.contains { key.hasPrefix($0) } }
+
+    static func labels(of node: SwarmNode) -> Labels {
+        let platform = node.json["Description"]["Platform"]
+        var labels = [
+            "node.id": node.id, "node.hostname": node.hostName, "node.role": node.isManager ? "manager" : "worker",
+            system: platform["OS"].text, architecture: platform["Architecture"].text,
+        ]
+        for (key, value) in node.labels where !key.hasPrefix("evenkeel.") { labels["node.labels.\(key)"] = value }
+        for (key, value) in node.json["Description"]["Engine"]["Labels"].labels {
+            labels["engine.labels.\(key)"] = value
+        }
+        return labels
+    }
+}

@@ -1,0 +1,95 @@
+import ClusterModel
+
+/// Turns what a manager knows into the picture that planner and runs have of a cluster: hosts as nodes, services as workloads,
+/// tasks as pods.
+struct SwarmSnapshotBuilder {
+    private let state: SwarmState
+    private let hosts: SwarmHostNames
+    private let nodes: [Node]
+
+    init(_ state: SwarmState) {
+        self.state = state
+        hosts = state.hosts
+        let limited = state.services.filter { $0.maxReplicas > 0 }
+        nodes = state.nodes.map { Self.node($0, state, limited) }
+    }
+
+    func cluster() -> Cluster {
+        let placement = SwarmPlacementRules(nodes, state)
+        let services = Dictionary(
+            state.services.map { ($0.id, SwarmServiceMapper($0, nodes, placement)) },
+            uniquingKeysWith: { $1 }
+        )
+        var pods: [Pod] = []
+        var volumes: [Volume] = []
+        for task in state.tasks where task.isLive && !state.isLost(task) {
+            guard let service = services[task.service] else { continue }
+            let node = task.node.flatMap { hosts.name(of: $0) }
+            let local = node.map { service.volumes(on: $0) } ?? []
+            volumes += local
+            pods.append(service.pod(task, on: node, claims: local.map(\.claim.name)))
+        }
+        var cluster = Cluster(
+            nodes: nodes,
+            pods: pods,
+            workloads: services.values.map(\.workload),
+            budgets: services.values.compactMap(\.budget),
+            volumes: volumes,
+            leaders: Set(state.nodes.filter(\.isLeader).compactMap { hosts.name(of: $0.id) }),
+            notes: SwarmWarnings(state, placement).notes
+        )
+        // The managers keep the swarm's state among them, and need a majority.
+        cluster.apiHosts = Set(state.nodes.filter(\.isManager).compactMap { hosts.name(of: $0.id) })
+        cluster.store = "the managers' quorum"
+        cluster.terms = .swarm
+        return cluster
+    }
+
+    private static func node(_ host: SwarmNode, _ state: SwarmState, _ limited: [SwarmService]) -> Node {
+        let resources = host.json["Description"]["Resources"]
+        var offer = Resources(
+            cpu: resources["NanoCPUs"].count / 1_000_000,
+            memory: resources["MemoryBytes"].count,
+            pods: mostTasks,
+            extended: GenericResourceParser.read(resources["GenericResources"])
+        )
+        for service in limited { offer.extended[service.replicasResource] = service.maxReplicas }
+        var labels = HostConstraintLabels.labels(of: host)
+        // Where failures are shared: the label that people give for it.
+        if let zone = host.labels["zone"] { labels["topology.kubernetes.io/zone"] = zone }
+        var node = Node(
+            name: state.hosts.name(of: host.id) ?? host.id,
+            uid: host.id,
+            resourceVersion: "\(host.version)",
+            labels: labels,
+            unschedulable: host.availability != .active && !host.isResting,
+            cordonOwner: host.availability == .active ? nil : host.labels[SwarmNode.ownerLabel],
+            ready: host.isReady,
+            allocatable: offer,
+            address: host.address
+        )
+        node.containerRuntime = "docker://\(host.engineVersion)"
+        return node
+    }
+
+    /// A swarm sets no limit; this only has to be more than any host can bear.
+    private static let mostTasks: Int64 = 10_000
+}
+
+/// Resources that a site has made up, such as GPUs: as a number, or each by its name.
+enum GenericResourceParser {
+    static func read(_ list: JSONValue) -> [String: Int64] {
+        list.elements.reduce(into: [:]) { amounts, entry in
+            let (some, named) = (entry["DiscreteResourceSpec"], entry["NamedResourceSpec"])
+            if some != .null { amounts[some["Kind"].text, default: 0] += some["Value"].count }
+            if named != .null { amounts[named["Kind"].text, default: 0] += 1 }
+        }
+    }
+}
+
+extension SwarmService {
+    /// How many of its tasks one host may have; 0 for any number.
+    var maxReplicas: Int64 { template["Placement"]["MaxReplicas"].count }
+    /// A host has as many of these as it may have tasks of the service.
+    var replicasResource: String { "tasks of \(name)" }
+}

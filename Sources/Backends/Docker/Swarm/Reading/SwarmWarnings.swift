@@ -1,0 +1,122 @@
+import ClusterModel
+
+/// What people should know of a swarm before its hosts are serviced.
+struct SwarmWarnings {
+    private(set) var notes: [SnapshotWarning] = []
+
+    init(_ state: SwarmState, _ placement: SwarmPlacementRules) {
+        if state.locksManagers {
+            notes.append(
+                .remark(
+                    "the managers lock themselves: after a reboot each waits for its key, and counts as down until then",
+                    fix:
+                        "have the key at hand and run `docker swarm unlock` on each, or turn autolock off for the maintenance",
+                    isWarning: true
+                )
+            )
+        }
+        let moving = state.services.filter { service in
+            service.isReplicated && TaskMoveStrategy(of: service) != .stay && placement.hasChoice(service)
+        }
+        warnOfHealth(of: moving, state)
+        warnOfRollbacks(of: moving)
+        for service in state.services.sorted(by: { $0.name < $1.name }) {
+            warnOfLabels(of: service)
+            if placement.hasChoice(service) { warnOfFolder(of: service) }
+        }
+    }
+
+    /// `web`, or `web and 2 other services`.
+    private static func list(_ services: [SwarmService]) -> String? {
+        let names = services.map(\.name).sorted()
+        guard let first = names.first else { return nil }
+        return names.count == 1 ? first : "\(first) and \((names.count - 1).counted("other service"))"
+    }
+
+    /// The old task of such a service stops as soon as the new one has started, whether that serves yet or not.
+    private mutating func warnOfHealth(of services: [SwarmService], _ state: SwarmState) {
+        let unchecked = services.filter { !($0.hasHealthCheck ?? state.imageChecks[$0.image] ?? false) }
+        guard let names = Self.list(unchecked) else { return }
+        let isUnsure = unchecked.contains { $0.hasHealthCheck == nil && state.imageChecks[$0.image] == nil }
+        notes.append(
+            .remark(
+                "\(names) \(unchecked.count == 1 ? "has" : "have") no health check\(isUnsure ? ", unless the image has one" : "")"
+                    + ": requests may fail while a task moves, as the old one stops before the new one can serve",
+                fix: "give each a health check: `docker service update --health-cmd COMMAND \(unchecked[0].name)`",
+                isWarning: true
+            )
+        )
+    }
+
+    /// Docker remembers one earlier version, and each move is an update.
+    private mutating func warnOfRollbacks(of services: [SwarmService]) {
+        let services = services.filter(\.hasEarlierVersion)
+        guard let names = Self.list(services) else { return }
+        notes.append(
+            .remark(
+                "`docker service rollback` changes nothing any more on \(names) after a move: Docker remembers only the last "
+                    + "update, and a move is one",
+                fix:
+                    "to go back later, deploy the earlier version again; `docker service inspect \(services[0].name)` shows it "
+                    + "until then, as PreviousSpec",
+                isWarning: true
+            )
+        )
+    }
+
+    /// Labels with a value that nobody understands change nothing.
+    private mutating func warnOfLabels(of service: SwarmService) {
+        let moves = TaskMoveStrategy.allCases.map(\.rawValue).joined(separator: ", ")
+        if let value = service.labels[TaskMoveStrategy.label], TaskMoveStrategy(rawValue: value) == nil {
+            warnOfLabel(TaskMoveStrategy.label, value, of: service, "one of \(moves)")
+        }
+        if let value = service.labels[SwarmServiceMapper.budgetLabel], CountOrPercent(value) == nil {
+            warnOfLabel(
+                SwarmServiceMapper.budgetLabel,
+                value,
+                of: service,
+                "a number or a percentage, for example 1 or 25%"
+            )
+        }
+    }
+
+    private mutating func warnOfLabel(_ label: String, _ value: String, of service: SwarmService, _ known: String) {
+        notes.append(
+            .remark(
+                "the label \(label)=\(value) of \(service.name) is not understood, and changes nothing",
+                fix: "on \(service.name), set it to \(known)",
+                isWarning: true
+            )
+        )
+    }
+
+    /// Whoever has said how the service leaves knows where its data lies.
+    private mutating func warnOfFolder(of service: SwarmService) {
+        guard service.isReplicated,
+            service.labels[TaskMoveStrategy.label].flatMap(TaskMoveStrategy.init(rawValue:)) == nil,
+            TaskMoveStrategy(of: service) != .stay, let folder = service.mounts.first(where: \.isFolder)?.source
+        else { return }
+        notes.append(
+            .remark(
+                "\(service.name) keeps data in \(folder) of its host: on another host it begins with what lies there",
+                fix:
+                    "label \(service.name) with \(TaskMoveStrategy.label)=stay, or with \(TaskMoveStrategy.label)=stop-first if all hosts "
+                    + "share that folder",
+                isWarning: true
+            )
+        )
+    }
+}
+
+extension SwarmService {
+    var image: String { template["ContainerSpec"]["Image"].text }
+
+    /// Nil where it leaves that to its image.
+    var hasHealthCheck: Bool? { Self.isCheck(template["ContainerSpec"]["Healthcheck"]) }
+
+    /// - Parameter check: as services and images describe theirs.
+    static func isCheck(_ check: JSONValue) -> Bool? {
+        let test = check["Test"].texts
+        return test.isEmpty ? nil : test != ["NONE"]
+    }
+}

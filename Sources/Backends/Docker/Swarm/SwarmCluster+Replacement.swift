@@ -1,0 +1,92 @@
+package import BackendAPI
+package import ClusterModel
+import HTTP
+import Support
+import Synchronization
+
+/// Replacing a host.
+extension SwarmCluster: NodeReplacementAPI {
+    package var register: (any NodeReplacementAPI)? { self }
+
+    /// So long a new manager may take until the others reach it, or an old one until it is none any more.
+    private static let patienceForManagers: Duration = .seconds(120)
+
+    /// The heir of a manager is one before the other stops being one: the managers never become fewer.
+    package func inherit(from node: String, by heir: String) async throws -> [String] {
+        let new = try await present(heir)
+        guard let old = try await host(named: node) else { return [] }
+        let missing = Self.labels(of: old, missingOn: new)
+        var gained = missing.keys.sorted().map { "label \($0)=\(missing[$0] ?? "")" }
+        if !missing.isEmpty {
+            try await changeHost(new.id) { host in
+                var spec = host.json["Spec"]
+                for (key, value) in missing { spec["Labels"][key] = .string(value) }
+                return spec
+            }
+        }
+        if old.isManager {
+            if !new.isManager { gained.append("role manager") }
+            try await setRole(.manager, of: new, in: heir)
+            try await setRole(.worker, of: old, in: node)
+        }
+        return gained
+    }
+
+    package func inheritance(from node: String, for heir: String) async throws -> CustomNodeMetadata {
+        let new = try await present(heir)
+        let old = try await present(node)
+        var labels = Self.labels(of: old, missingOn: new)
+        if old.isManager, !new.isManager { labels["role"] = "manager" }
+        return CustomNodeMetadata(labels: labels, taints: [], of: [])
+    }
+
+    /// The engine there, if it still runs, learns of it only by `docker swarm leave`.
+    package func deleteNode(_ name: String, cordonedBy owner: String) async throws -> Bool {
+        guard let host = try await host(named: name) else { return true }
+        guard host.availability != .active, host.labels[SwarmNode.ownerLabel] == owner else { return false }
+        if host.isManager { try await setRole(.worker, of: host, in: name) }
+        // Without steps on the host, nothing else has done it; and no task comes back to a host that is gone.
+        try await giveBackServices(TemporaryServiceChange.awayLabel, host.id)
+        try await giveBackServices(TemporaryServiceChange.homeLabel, host.id)
+        try await requireLease()
+        let answer = try await api.exchange(.DELETE, "/nodes/\(host.id)?force=true")
+        guard answer.isSuccess || answer.status == 404 else {
+            throw ClusterAPIError.unexpected("\(name): the swarm does not delete it: \(answer.message)")
+        }
+        return true
+    }
+
+    private enum Role: String { case manager, worker }
+
+    private func setRole(_ role: Role, of host: SwarmNode, in name: String) async throws {
+        try await changeHost(host.id) { host in
+            if host.isManager == (role == .manager) { return nil }
+            var spec = host.json["Spec"]
+            spec["Role"] = .string(role.rawValue)
+            return spec
+        }
+        let end = time.now + Self.patienceForManagers
+        while let seen = try await read("/nodes/\(host.id)").map({ SwarmNode(json: $0) }) {
+            // The role is written at once; what counts is whom the others reach.
+            let isMember = seen.json["ManagerStatus"] != .null
+            if role == .manager ? isMember && seen.isReady : !isMember { return }
+            if time.now > end || isHurried.load(ordering: .relaxed) {
+                let state = role == .manager ? "is not reachable as a manager yet" : "is still one of the managers"
+                throw ClusterAPIError.unexpected("\(name): \(state): look at `docker node ls`, and resume")
+            }
+            try await time.sleep(until: time.now + .seconds(1))
+        }
+    }
+
+    private func present(_ name: String) async throws -> SwarmNode {
+        if let host = try await host(named: name) { return host }
+        throw ClusterAPIError.unexpected("\(name): is not in the swarm: let it join first, with `docker swarm join`")
+    }
+
+    /// What people have written on a host, and its heir lacks. Where a machine stands is its own matter.
+    private static func labels(of old: SwarmNode, missingOn new: SwarmNode) -> Labels {
+        old.labels.filter { key, value in
+            !key.hasPrefix("evenkeel.") && (key == "zone" ? new.labels[key] == nil : new.labels[key] != value)
+        }
+    }
+}

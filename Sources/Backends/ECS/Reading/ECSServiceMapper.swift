@@ -1,0 +1,178 @@
+import ClusterModel
+
+/// What all tasks of a service have in common, as planner and runs see it.
+struct ECSServiceMapper {
+    private let service: ECSService
+    private let namespace: String
+    private let affinity: [NodeSelectorTerm]
+    private let caveats: [EvictionRisk]
+
+    static let nameLabel = "ecs-service"
+
+    init(_ service: ECSService, _ state: ECSState) {
+        self.service = service
+        namespace = state.cluster.clusterName
+        let definition = service.taskDefinition.flatMap { state.definitions[$0] }
+        let placement = ECSPlacementRules(state.instances)
+        let constraints = (service.placementConstraints ?? []) + (definition?.placementConstraints ?? [])
+        let choice = placement.choice(
+            constraints,
+            providers: service.providers,
+            launchType: service.launchType,
+            needs: definition?.requiresAttributes ?? []
+        )
+        affinity = choice.affinity
+        caveats = choice.unknown.map { .unknownField("placementConstraints: \($0)") } + Self.obstacles(service)
+    }
+
+    var workload: Workload {
+        var workload = Workload(id: id)
+        if !service.isDaemon { workload.replicas = service.desiredCount }
+        workload.startsFirst = service.startsFirst
+        return workload
+    }
+
+    private var id: WorkloadID {
+        let kind = service.isDaemon ? WorkloadID.globalServiceKind : WorkloadID.serviceKind
+        return WorkloadID(kind: kind, namespace: namespace, name: service.serviceName)
+    }
+
+    /// ECS itself keeps these limits while it empties a host.
+    var budget: DisruptionBudget? {
+        let mayMiss = service.desiredCount - service.limits.least
+        guard !service.isDaemon, !service.startsFirst, mayMiss > 0 else { return nil }
+        return DisruptionBudget(
+            id: BudgetID(namespace: namespace, name: service.serviceName),
+            selector: LabelSelector(matchLabels: [Self.nameLabel: service.serviceName]),
+            rule: .maxUnavailable(.count(mayMiss))
+        )
+    }
+
+    /// Why a host with its tasks would never be empty.
+    private static func obstacles(_ service: ECSService) -> [EvictionRisk] {
+        if service.isDaemon { return [] }
+        return [deployment(of: service) ?? deadlock(of: service)].compactMap(\.self)
+    }
+
+    private static func deployment(of service: ECSService) -> EvictionRisk? {
+        if service.hasFailedDeployment {
+            return .immovable(
+                why: "the last deployment of \(service.serviceName) has failed, so ECS starts no new tasks of it",
+                fix: "deploy a revision that works, then plan again"
+            )
+        }
+        guard service.isInDeployment else { return nil }
+        return .forbidden(
+            why: "a deployment of \(service.serviceName) is under way",
+            fix: "wait until it is over, as with `aws ecs wait services-stable`"
+        )
+    }
+
+    private static func deadlock(of service: ECSService) -> EvictionRisk? {
+        let (least, most) = service.limits
+        let count = service.desiredCount
+        guard count > 0, !service.startsFirst, least >= count else { return nil }
+        // One task more, or one less, once ECS has rounded the percentages.
+        let enough = ((count + 1) * 100 + count - 1) / count
+        let few = (count - 1) * 100 / count
+        let price = count == 1 ? ", which stops its only task before the new one starts" : " or less"
+        return .immovable(
+            why:
+                "\(service.serviceName) wants at least \(least) and at most \(most) of its \(count) tasks "
+                + "while they are replaced, so none can ever leave a host",
+            fix: "set its maximumPercent to \(enough) or more, or its minimumHealthyPercent to \(few)\(price)"
+        )
+    }
+
+    func pod(_ task: ECSTask, on node: String?, _ definition: TaskDefinition?) -> Pod {
+        var pod = Pod(task, namespace: namespace, name: service.serviceName, on: node, definition)
+        pod.labels = [Self.nameLabel: service.serviceName]
+        pod.owner = OwnerReference(kind: id.kind, name: service.serviceName)
+        pod.workload = id
+        pod.nodeAffinity = affinity
+        pod.caveats = caveats
+        pod.startsFirst = service.startsFirst
+        // While no other one runs, ECS keeps it where it is, and its host never gets empty.
+        pod.waitsForSuccessor = service.startsFirst
+        if service.placementConstraints?.contains(where: { $0.type == "distinctInstance" }) == true {
+            pod.podAntiAffinity = [
+                PodAffinityTerm(
+                    selector: LabelSelector(matchLabels: pod.labels),
+                    namespaces: [namespace],
+                    topologyKey: ECSSnapshotBuilder.hostLabel
+                )
+            ]
+        }
+        return pod
+    }
+}
+
+extension ECSService {
+    /// The only ones on whose hosts its tasks may run; empty for all hosts.
+    fileprivate var providers: Set<String> {
+        Set(
+            (capacityProviderStrategy ?? []).filter { ($0.weight ?? 0) > 0 || ($0.base ?? 0) > 0 }.map(
+                \.capacityProvider
+            )
+        )
+    }
+}
+
+extension Pod {
+    init(_ task: ECSTask, namespace: String, name: String, on node: String?, _ definition: TaskDefinition?) {
+        let isRunning = task.lastStatus == "RUNNING"
+        let isChecked = definition?.hasHealthCheck ?? false
+        var extended: [String: Int64] = [:]
+        if let gpus = definition?.gpus, gpus > 0 { extended["GPU"] = gpus }
+        if definition?.hasOwnInterface == true { extended[NetworkInterfaceLimits.resource] = 1 }
+        self.init(
+            id: PodID(namespace: namespace, name: "\(name).\(task.id.prefix(8))"),
+            uid: task.taskArn,
+            node: node,
+            phase: isRunning || task.isStopping ? .running : .pending,
+            ready: isRunning && (task.healthStatus == "HEALTHY" || !isChecked && task.healthStatus != "UNHEALTHY"),
+            terminating: task.isStopping,
+            requests: Resources(
+                // 1,024 units are a core.
+                cpu: ((definition?.cpuUnits ?? 0) * 1000 + 1023) / 1024,
+                memory: (definition?.mebibytes ?? 0) << 20,
+                pods: 1,
+                extended: extended
+            ),
+            hostPorts: (definition?.fixedPorts ?? []).map { HostPort(port: $0.port, protocol: $0.protocol) }
+        )
+        gracePeriod = definition?.stopTimeout ?? 30
+    }
+}
+
+/// On which hosts tasks may run.
+struct ECSPlacementRules {
+    private let instances: [ContainerInstance]
+
+    init(_ instances: [ContainerInstance]) { self.instances = instances }
+
+    /// - Parameter needs: attributes that a host must have, by the task definition.
+    /// - Returns: the hosts as a rule on their names, empty where all will do; and the expressions that nobody can judge.
+    func choice(
+        _ constraints: [ECSService.PlacementConstraint],
+        providers: Set<String>,
+        launchType: String? = nil,
+        needs: [ECSAttribute] = []
+    ) -> (affinity: [NodeSelectorTerm], unknown: [String]) {
+        var hosts = instances.filter { host in
+            needs.allSatisfy { host.has($0.name) && ($0.value == nil || $0.value == host.attribute($0.name)) }
+        }
+        // A service for machines outside AWS runs on no others, and the other way round.
+        if let launchType { hosts.removeAll { $0.isExternal != (launchType == "EXTERNAL") } }
+        var unknown: [String] = []
+        if !providers.isEmpty { hosts.removeAll { !providers.contains($0.capacityProviderName ?? "") } }
+        for text in constraints.filter({ $0.type == "memberOf" }).compactMap(\.expression) {
+            let expression = PlacementExpression(text)
+            if instances.contains(where: { expression.holds(for: $0) == nil }) { unknown.append(text) }
+            hosts.removeAll { expression.holds(for: $0) == false }
+        }
+        if hosts.count == instances.count { return ([], unknown) }
+        let names = LabelSelector.Requirement(key: "metadata.name", operator: .in, values: hosts.map(\.name))
+        return ([NodeSelectorTerm(matchFields: [names])], unknown)
+    }
+}

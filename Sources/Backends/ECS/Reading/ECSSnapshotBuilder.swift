@@ -1,0 +1,178 @@
+import ClusterModel
+
+/// Turns what AWS tells into the picture that planner and runs have of a cluster: container instances as nodes, services as
+/// workloads, tasks as pods.
+struct ECSSnapshotBuilder {
+    let state: ECSState
+
+    static let hostLabel = "kubernetes.io/hostname"
+    private static let zoneLabel = "topology.kubernetes.io/zone"
+    private static let mostTasks: Int64 = 10_000
+
+    func cluster() -> Cluster {
+        let services = Dictionary(
+            state.services.filter { !isOnFargate($0) }.map { ($0.serviceName, ECSServiceMapper($0, state)) },
+            uniquingKeysWith: { $1 }
+        )
+        let hosts = Set(state.instances.map(\.containerInstanceArn))
+        // Nobody knows how those are whose host is no longer registered as such.
+        let tasks = state.tasks.filter { !$0.isOnFargate && $0.containerInstanceArn.map(hosts.contains) != false }
+        var cluster = Cluster(
+            nodes: state.instances.map(node),
+            pods: tasks.map { pod($0, services) },
+            workloads: services.values.map(\.workload),
+            budgets: services.values.compactMap(\.budget),
+            notes: notes(services)
+        )
+        cluster.store = "AWS"
+        cluster.terms = Self.terms
+        return cluster
+    }
+
+    /// What people call things on ECS.
+    private static let terms: OrchestratorWording = {
+        var terms = OrchestratorWording()
+        terms.pod = "task"
+        terms.budget = "limit"
+        terms.cordoned = "set to DRAINING"
+        terms.closed = "closed"
+        terms.eviction = "move"
+        terms.evicted = "moved"
+        terms.requests = "what its task definition asks for"
+        terms.everywhere = "its service runs on each host, and stops last"
+        terms.excluded = "that its placement constraints exclude"
+        terms.widening = "change its placement constraints, or add an instance that they allow"
+        terms.joining = ", or take distinctInstance out of its placement constraints"
+        terms.limiting = "raise minimumHealthyPercent"
+        terms.freeing = ""
+        terms.loose = "belongs to no service: once it has stopped, nothing starts it again"
+        terms.owning = "wait until it has ended, or run it as a service"
+        return terms
+    }()
+
+    private func pod(_ task: ECSTask, _ services: [String: ECSServiceMapper]) -> Pod {
+        let definition = state.definitions[task.taskDefinitionArn]
+        let node = state.name(of: task.containerInstanceArn)
+        if let service = task.service.flatMap({ services[$0] }) { return service.pod(task, on: node, definition) }
+        // Nobody starts it again elsewhere.
+        let name = definition?.family ?? task.group?.split(separator: ":").last.map(String.init) ?? "task"
+        return Pod(task, namespace: state.cluster.clusterName, name: name, on: node, definition)
+    }
+
+    private func node(_ host: ContainerInstance) -> Node {
+        var labels = (host.attributes ?? []).reduce(into: Labels()) { labels, attribute in
+            if !attribute.name.hasPrefix("evenkeel.") { labels["attribute:\(attribute.name)"] = attribute.value ?? "" }
+        }
+        labels[Self.hostLabel] = host.name
+        labels[Self.zoneLabel] = host.attribute("ecs.availability-zone")
+        var extended: [String: Int64] = [:]
+        if host.count("GPU") > 0 { extended["GPU"] = host.count("GPU") }
+        if !state.interfacesSeen.isEmpty { extended[NetworkInterfaceLimits.resource] = interfaces.limit(of: host) }
+        var node = Node(
+            name: host.name,
+            uid: host.containerInstanceArn,
+            resourceVersion: host.version.map(String.init) ?? "",
+            labels: labels,
+            unschedulable: host.isDraining || host.owner != nil,
+            cordonOwner: host.owner,
+            ready: host.isReady,
+            allocatable: Resources(
+                cpu: host.amount("CPU") * 1000 / 1024,
+                memory: host.amount("MEMORY") << 20,
+                pods: Self.mostTasks,
+                extended: extended
+            ),
+            address: host.attribute(ContainerInstance.addressAttribute)
+        )
+        node.limits = [NetworkInterfaceLimits.resource]
+        node.containerRuntime =
+            host.versionInfo?.dockerVersion.map { $0.replacing("DockerVersion: ", with: "docker://") } ?? ""
+        if let provider = host.capacityProviderName, state.managedProviders.contains(provider) {
+            node.foreignWork = ExternalMaintenance(
+                by: "AWS",
+                sign: "the capacity provider \(provider) maintains its hosts itself"
+            )
+        }
+        return node
+    }
+
+    private var interfaces: NetworkInterfaceLimits { NetworkInterfaceLimits(seen: state.interfacesSeen) }
+
+    private func isOnFargate(_ service: ECSService) -> Bool {
+        if service.launchType == "FARGATE" { return true }
+        let providers = (service.capacityProviderStrategy ?? []).map(\.capacityProvider)
+        return !providers.isEmpty && providers.allSatisfy { $0.hasPrefix("FARGATE") }
+    }
+
+    // MARK: What people should know
+
+    private func notes(_ services: [String: ECSServiceMapper]) -> [SnapshotWarning] {
+        var notes = interfaceNotes + scalingNotes
+        let elsewhere = state.services.filter(isOnFargate).map(\.serviceName).sorted()
+        if let first = elsewhere.first {
+            notes.append(
+                .remark(
+                    "\(elsewhere.count.counted("service")) on Fargate, such as \(first): AWS maintains those hosts itself",
+                    fix: "nothing is to be done for them here",
+                    isWarning: false
+                )
+            )
+        }
+        return notes + state.services.filter { services[$0.serviceName] != nil }.flatMap(remarks)
+    }
+
+    private func remarks(on service: ECSService) -> [SnapshotWarning] {
+        var notes: [SnapshotWarning] = []
+        let name = service.serviceName
+        if !service.isDaemon, service.desiredCount > 1, service.limits.least == 0 {
+            notes.append(
+                .remark(
+                    "\(name) lets all of its tasks stop at once (minimumHealthyPercent 0)",
+                    fix: "set it to 50 or more, so that ECS keeps some of them while a host leaves",
+                    isWarning: true
+                )
+            )
+        }
+        let definition = service.taskDefinition.flatMap { state.definitions[$0] }
+        if definition?.volumes?.contains(where: \.isOfHost) == true, !service.isDaemon {
+            notes.append(
+                .remark(
+                    "\(name) keeps data on its host: on another host it begins with what lies there",
+                    fix: "put the data on EFS, or keep the service on one host by a placement constraint",
+                    isWarning: true
+                )
+            )
+        }
+        return notes
+    }
+
+    /// Types of hosts for which only the number of tasks that run there is known to fit.
+    private var interfaceNotes: [SnapshotWarning] {
+        if state.interfacesSeen.isEmpty { return [] }
+        let unknown = state.instances.filter(interfaces.isUnknown)
+        return Dictionary(
+            unknown.map { (NetworkInterfaceLimits.kind(of: $0), $0) },
+            uniquingKeysWith: { first, _ in first }
+        )
+        .map { kind, host in
+            .remark(
+                "how many tasks with a network interface of their own (awsvpc) \(kind) takes is not known: the plan counts "
+                    + "on \(interfaces.limit(of: host)), as many as one host was seen to run",
+                fix:
+                    "write the right number on these instances, as the attribute \(ContainerInstance.interfacesAttribute)",
+                isWarning: true
+            )
+        }
+    }
+
+    /// An emptied host looks like one that nobody needs.
+    private var scalingNotes: [SnapshotWarning] {
+        Set(state.instances.compactMap(\.capacityProviderName)).intersection(state.scalingProviders).map { provider in
+            .remark(
+                "the capacity provider \(provider) scales its Auto Scaling group, which may end a host that is empty for 15 min",
+                fix: "suspend the process AlarmNotification of the group during the run",
+                isWarning: true
+            )
+        }
+    }
+}

@@ -1,0 +1,130 @@
+import BackendAPI
+import ClusterModel
+package import Foundation
+package import Support
+
+/// Finds credentials where every AWS tool looks for them, and new ones before they run out.
+package actor AWSCredentialProvider {
+    /// Runs a line of shell, and gives what it wrote.
+    package typealias CommandRunner = @Sendable (_ command: String) async throws -> Data
+
+    private let environment: [String: String]
+    private let profile: AWSProfile?
+    /// The profile was asked for by name, so it goes before the environment's keys.
+    private let isChosen: Bool
+    private let carrier: any AWSTransport
+    private let program: CommandRunner
+    private let time: any WallClock
+    private var present: AWSCredentials?
+
+    private static let margin: Duration = .seconds(300)
+
+    package init(
+        environment: [String: String],
+        profile: AWSProfile?,
+        isChosen: Bool,
+        carrier: any AWSTransport,
+        time: some WallClock,
+        program: @escaping CommandRunner
+    ) {
+        (self.environment, self.profile, self.isChosen) = (environment, profile, isChosen)
+        (self.carrier, self.time, self.program) = (carrier, time, program)
+    }
+
+    /// - Throws: `ControlError.refused` where there are none.
+    func credentials() async throws -> AWSCredentials {
+        if let present, present.expires.map({ time.now + Self.margin < $0 }) ?? true { return present }
+        let found = try await find()
+        present = found
+        return found
+    }
+
+    /// The server did not take them.
+    func forget() { present = nil }
+
+    private func find() async throws -> AWSCredentials {
+        if !isChosen, let own = Self.keys(environment) { return own }
+        if !isChosen, profile?["role_arn"] == nil, let own = try await ofToken() { return own }
+        if let profile, let own = try await credentials(of: profile) { return own }
+        if let own = Self.keys(environment) { return own }
+        if let own = try await ofContainer() { return own }
+        if let own = try await ofMachine() { return own }
+        throw ClusterAPIError.refused(
+            "there are no AWS credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a profile under ecs.profile"
+        )
+    }
+
+    private static func keys(_ environment: [String: String]) -> AWSCredentials? {
+        guard let id = environment["AWS_ACCESS_KEY_ID"], let secret = environment["AWS_SECRET_ACCESS_KEY"] else {
+            return nil
+        }
+        return AWSCredentials(keyID: id, secret: secret, token: environment["AWS_SESSION_TOKEN"])
+    }
+
+    private func credentials(of profile: AWSProfile) async throws -> AWSCredentials? {
+        if let id = profile["aws_access_key_id"], let secret = profile["aws_secret_access_key"], !profile.needsLogin {
+            return AWSCredentials(keyID: id, secret: secret, token: profile["aws_session_token"])
+        }
+        // AWS's own tool knows how to get to all the others.
+        let name = profile.name.replacing("'", with: "'\\''")
+        let export = "\(Self.export) --profile '\(name)'"
+        guard let command = profile["credential_process"] ?? (profile.needsLogin ? export : nil) else { return nil }
+        let fix = profile.needsLogin ? "is the AWS CLI installed, and have you logged in?" : "run it by hand to see why"
+        return try await credentials(by: command, of: "the AWS profile \(profile.name)", fix: fix)
+    }
+
+    private static let export = "aws configure export-credentials --format process"
+
+    private func credentials(by command: String, of place: String, fix: String) async throws -> AWSCredentials {
+        let output: Data
+        do { output = try await program(command) } catch {
+            throw ClusterAPIError.refused("\(place): `\(command)`: \(error): \(fix)")
+        }
+        guard let found = AWSCredentials(json: output) else {
+            throw ClusterAPIError.refused("\(place): `\(command)` gave no credentials")
+        }
+        return found
+    }
+
+    /// A service account of EKS, and a job of many CI systems, has a token for a role in the environment
+    /// (docs.aws.amazon.com, AWS SDKs and Tools, "Assume role credential provider").
+    private func ofToken() async throws -> AWSCredentials? {
+        guard environment["AWS_WEB_IDENTITY_TOKEN_FILE"] != nil else { return nil }
+        return try await credentials(
+            by: Self.export,
+            of: "the token in AWS_WEB_IDENTITY_TOKEN_FILE",
+            fix: "is the AWS CLI installed?"
+        )
+    }
+
+    /// A task of ECS, and a pod of EKS, has an agent for it.
+    private func ofContainer() async throws -> AWSCredentials? {
+        let relative = environment["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"].map { "http://169.254.170.2\($0)" }
+        guard let url = (relative ?? environment["AWS_CONTAINER_CREDENTIALS_FULL_URI"]).flatMap({ URL(string: $0) })
+        else {
+            return nil
+        }
+        let file = environment["AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"].flatMap(FileManager.default.contents)
+        let token = file.map { String(decoding: $0, as: UTF8.self) } ?? environment["AWS_CONTAINER_AUTHORIZATION_TOKEN"]
+        let headers = token.map { ["Authorization": $0.trimmingCharacters(in: .whitespacesAndNewlines)] } ?? [:]
+        let answer = try await carrier.carry(AWSRequest("GET", url, headers: headers, limit: .seconds(5)))
+        return AWSCredentials(json: answer.body)
+    }
+
+    /// A machine of AWS tells the role that it has; others have no such service.
+    private func ofMachine() async throws -> AWSCredentials? {
+        if environment["AWS_EC2_METADATA_DISABLED"]?.lowercased() == "true" { return nil }
+        guard let root = URL(string: "http://169.254.169.254/latest/") else { return nil }
+        let ttl = ["X-aws-ec2-metadata-token-ttl-seconds": "300"]
+        let ask = AWSRequest("PUT", root.appending(path: "api/token"), headers: ttl, limit: .seconds(1))
+        guard let token = await tryOrLog({ try await carrier.carry(ask) }), token.isSuccess else { return nil }
+        let headers = ["X-aws-ec2-metadata-token": token.text]
+        let roles = root.appending(path: "meta-data/iam/security-credentials/")
+        let role = try await carrier.carry(AWSRequest("GET", roles, headers: headers, limit: .seconds(5)))
+        guard role.isSuccess, !role.text.isEmpty else { return nil }
+        let answer = try await carrier.carry(
+            AWSRequest("GET", roles.appending(path: role.text), headers: headers, limit: .seconds(5))
+        )
+        return AWSCredentials(json: answer.body)
+    }
+}

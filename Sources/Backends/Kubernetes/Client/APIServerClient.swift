@@ -1,0 +1,157 @@
+import BackendAPI
+import ClusterModel
+import Foundation
+import HTTP
+import Support
+
+/// Carries requests to one API server, says who asks, and turns what goes wrong into one line.
+final class APIServerClient: Sendable {
+    let door: any APIConnection
+    let time: any WallClock
+    private let root: String
+    private let way: HTTPOptions
+    private let userAgent: String
+    private let plugin: PluginCredentialCache?
+
+    var server: String { door.name }
+    var config: Kubeconfig { door.config }
+
+    /// - Throws: `ControlError` where certificates or keys cannot be read.
+    init(_ door: any APIConnection, userAgent: String, time: any WallClock) throws {
+        self.door = door
+        self.time = time
+        self.userAgent = userAgent
+        var way = HTTPOptions(
+            trust: try KubeconfigTLS.trust(of: door.config),
+            identity: try KubeconfigTLS.identity(of: door.config),
+            proxy: door.config.proxy
+        )
+        (root, way.dialled) = Self.dialled(door)
+        self.way = way
+        plugin = door.config.plugin.map { PluginCredentialCache($0, time: time) }
+    }
+
+    func close() async { await door.close() }
+
+    /// Where the certificate has another name than what is dialled, that name is asked for there.
+    private static func dialled(_ door: any APIConnection) -> (root: String, place: (host: String, port: Int)?) {
+        let server = door.config.server.hasSuffix("/") ? String(door.config.server.dropLast()) : door.config.server
+        guard var url = URLComponents(string: server), let own = door.config.address else { return (server, nil) }
+        let name = door.config.serverName ?? own.host
+        let address = door.address ?? own
+        if name == own.host, address == own { return (server, nil) }
+        url.host = name.contains(":") ? "[\(name)]" : name
+        return (url.string ?? server, (address.host, address.port))
+    }
+
+    /// Sends a request and reads the whole answer, a refusal too.
+    ///
+    /// - Throws: `Setback` where there is none.
+    func exchange(_ request: APITransport.Request) async throws -> APITransport.Response {
+        try await introduced(request, isStranger: { $0.status == 401 }) { client, message in
+            let answer = try await client.exchange(message)
+            return APITransport.Response(answer.head, answer.bytes)
+        }
+    }
+
+    /// Sends a request and hands over the lines of its answer as they come, until `take` answers false.
+    ///
+    /// - Returns: nil after the last line, or the answer where it is a refusal.
+    func stream(
+        _ request: APITransport.Request,
+        opened: () -> Void,
+        _ take: ([UInt8]) async throws -> Bool
+    ) async throws -> APITransport.Response? {
+        try await introduced(request, isStranger: { $0?.status == 401 }) { client, message in
+            try await client.stream(message) { head, body in
+                guard head.status == 200 else { return APITransport.Response(head, try await body.rest()) }
+                opened()
+                try await body.eachLine(take)
+                return nil
+            }
+        }
+    }
+
+    /// Sends a request by `send`; once more with a new proof of who asks where the server does not take the first one, and a
+    /// new one can be had.
+    private func introduced<Value>(
+        _ request: APITransport.Request,
+        isStranger: (Value) -> Bool,
+        _ send: (HTTPClient, HTTPRequest) async throws -> Value
+    ) async throws -> Value {
+        try await mapping {
+            let (client, message, credential) = try await prepare(request)
+            let answer = try await send(client, message)
+            if isStranger(answer), config.withholdsCredentials { throw credentialsWithheld }
+            guard isStranger(answer), credential != nil || config.tokenFile != nil else { return answer }
+            DebugLog.retry("kubernetes", attempt: 1, reason: "the credentials were rejected")
+            if let credential { await plugin?.forget(credential) }
+            let (secondClient, secondMessage, _) = try await prepare(request)
+            return try await send(secondClient, secondMessage)
+        }
+    }
+
+    private func mapping<Value>(_ body: () async throws -> Value) async throws -> Value {
+        do {
+            return try await body()
+        } catch let trouble as HTTPError {
+            try Task.checkCancellation()
+            throw await setback(trouble)
+        }
+    }
+
+    /// Says who asks.
+    private func prepare(
+        _ request: APITransport.Request
+    ) async throws -> (HTTPClient, HTTPRequest, PluginCredential?) {
+        let credential = try await plugin?.credential()
+        var headers = [("User-Agent", userAgent), ("Accept", "application/json")]
+        if let token = try credential == nil ? token() : credential?.token {
+            headers.append(("Authorization", "Bearer \(token)"))
+        }
+        if request.json != nil { headers.append(("Content-Type", request.contentType)) }
+        let message = HTTPRequest(
+            request.method,
+            root + request.path,
+            headers: headers,
+            body: request.json.map { Array($0.utf8) },
+            limit: request.timeout,
+            takesGzip: request.takesGzip,
+            logLabel: HTTPLogLabel("kubernetes", path: request.path, isWatch: request.path.contains("watch="))
+        )
+        var way = way
+        if let identity = credential?.identity { way.identity = identity }
+        return (HTTPClient(way), message, credential)
+    }
+
+    private func token() throws -> String? {
+        guard let file = config.tokenFile else { return config.token }
+        guard let data = FileManager.default.contents(atPath: file) else {
+            throw RequestFailure(
+                error: .refused("\(file): the token in it cannot be read any more: is the file still there?")
+            )
+        }
+        return String(decoding: data, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)
+    }
+
+    /// Whether the server does not take our certificate, or wants one.
+    var isTurnedAway: Bool {
+        get async {
+            // A plugin may have a certificate of its own.
+            guard root.hasPrefix("https"), plugin == nil else { return false }
+            return await tryOrLog { try await HTTPClient(way).isTurnedAway(by: root, within: .seconds(2)) } ?? false
+        }
+    }
+
+    /// Until when the certificate is valid that the server shows now; nil where it shows none.
+    func endOfCertificate() async -> Instant? {
+        let shown = await tryOrLog { try await HTTPClient(way).certificate(of: root, within: .seconds(5)) }
+        return tryOrLog { try shown.flatMap { try KubeconfigTLS.end(of: Kubeconfig.PEMData(pem: $0, source: server)) } }
+    }
+}
+
+extension APITransport.Response {
+    fileprivate init(_ head: HTTPStatusAndHeaders, _ bytes: [UInt8]) {
+        self.init(status: head.status, headers: head.headers, bytes: bytes)
+    }
+}

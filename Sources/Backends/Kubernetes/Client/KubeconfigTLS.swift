@@ -1,0 +1,56 @@
+import BackendAPI
+import ClusterModel
+import HTTP
+import LibCrypto
+
+/// Certificates and keys of a kubeconfig, as TLS takes them.
+enum KubeconfigTLS {
+    /// - Throws: `ControlError` where certificates cannot be read.
+    static func trust(of config: Kubeconfig) throws -> HTTPOptions.TLSTrust {
+        if config.skipsVerification { return .anybody }
+        guard let authority = config.authority else { return .machine(and: nil) }
+        _ = try certificates(authority)
+        return .only(authority.pem)
+    }
+
+    /// Nil where the kubeconfig has no client certificate.
+    ///
+    /// - Throws: `ControlError` where certificate or key cannot be read.
+    static func identity(of config: Kubeconfig) throws -> HTTPOptions.ClientCertificate? {
+        guard let certificate = config.certificate, let key = config.key else { return nil }
+        return try identity(certificate, key)
+    }
+
+    /// - Throws: `ControlError` where one of them is no PEM.
+    static func identity(
+        _ certificate: Kubeconfig.PEMData,
+        _ key: Kubeconfig.PEMData
+    ) throws -> HTTPOptions.ClientCertificate {
+        _ = try certificates(certificate)
+        guard X509Certificate.isKey(pem: key.pem) else {
+            throw ClusterAPIError.refused("\(key.source): holds no private key in PEM: copy the kubeconfig again")
+        }
+        return HTTPOptions.ClientCertificate(certificate: certificate.pem, key: key.pem)
+    }
+
+    private static func certificates(_ material: Kubeconfig.PEMData) throws -> [X509Certificate] {
+        let certificates = X509Certificate.all(pem: material.pem)
+        guard !certificates.isEmpty else {
+            throw ClusterAPIError.refused("\(material.source): holds no certificate in PEM: copy the kubeconfig again")
+        }
+        return certificates
+    }
+
+    /// - Throws: `ControlError` where our own certificate is not valid any more.
+    static func checkExpiry(of config: Kubeconfig, at now: Instant) throws {
+        guard let material = config.certificate, let end = try end(of: material), end < now else { return }
+        throw ClusterAPIError.refused(
+            "\(material.source): the client certificate expired at \(end): renew it, and copy the new kubeconfig"
+        )
+    }
+
+    /// Until when a certificate is valid.
+    static func end(of certificate: Kubeconfig.PEMData) throws -> Instant? {
+        try certificates(certificate).first.map { Instant(milliseconds: $0.end * 1000) }
+    }
+}

@@ -1,0 +1,48 @@
+package import BackendAPI
+import Foundation
+import Support
+
+/// The campaign's state: the ConfigMap `kube-system/evenkeel-campaign`.
+extension KubernetesClient: RunStateStore {
+    private static let name = "evenkeel-campaign"
+    /// Packed, as a ConfigMap takes 1 MiB, and the plan and state of 5,000 nodes are more than that.
+    private static let key = "campaign.gz"
+    /// As it is: the form before that.
+    private static let plainKey = "campaign"
+
+    package var place: String { "configmap kube-system/\(Self.name)" }
+
+    package func storedCampaign() async throws -> StoredRunState? {
+        try await persistence.run { try await self.readCampaign() }
+    }
+
+    package func storeCampaign(_ text: String, replacing version: String?) async throws -> String? {
+        guard let packed = tryOrLog({ try Gzip.pack(Array(text.utf8)) }) else {
+            throw ClusterAPIError.refused("zlib packs nothing")
+        }
+        let request = StoredConfigMap(name: Self.name, version: version, binaryData: [Self.key: Data(packed)]).request
+        return try await persistence.run {
+            let answer = try await self.transport.exchange(request)
+            if answer.isSuccess {
+                return try answer.read(for: request, at: self.transport.server) { try StoredConfigMap(json: &$0) }
+                    .version
+            }
+            let status = APIStatus(answer)
+            guard status.code == 409 || status.code == 404 else {
+                throw status.setback(request, at: self.transport.server)
+            }
+            // The answer to an earlier try may have been lost on its way.
+            guard let present = try await self.readCampaign(), present.text == text else { return nil }
+            return present.version
+        }
+    }
+
+    private func readCampaign() async throws -> StoredRunState? {
+        try await storedMap(Self.name).map { map in
+            // What cannot be unpacked is left empty, which nobody takes for a campaign.
+            let packed = map.binaryData[Self.key].map { data in tryOrLog { try Gzip.unpack(Array(data)) } ?? [] }
+            let text = packed.map { String(decoding: $0, as: UTF8.self) } ?? map.data[Self.plainKey] ?? ""
+            return StoredRunState(text: text, version: map.version ?? "")
+        }
+    }
+}

@@ -1,0 +1,83 @@
+import ClusterModel
+
+extension WatchEventMapper.KnownObjects {
+    mutating func changes(relisting type: ObjectType, _ listed: ObjectCollector) -> [ClusterChange] {
+        switch type.kind {
+        case "Lease": return changes(of: listed.leaders)
+        case "CSINode": return changes(of: listed.volumeLimits)
+        case "ResourceClaim", "ResourceClaimTemplate", "ResourceSlice", "DeviceClass", "DeviceTaintRule":
+            devices.replace(type.kind, by: listed.devices)
+            return recount()
+        case "ControllerRevision", "PodGroup":
+            owners.merge(listed.owners)
+            return []
+        default: break
+        }
+        // What has gone comes first: another pod may have its name by now.
+        let losses = losses(of: type, unlike: listed)
+        return losses + listed.objects.flatMap { changes(by: $0, gone: false) }
+            + changes(by: listed.serverPods)
+    }
+
+    private mutating func changes(of limits: [String: [String: Int]]) -> [ClusterChange] {
+        let gone = limitedNodes.subtracting(limits.keys)
+        limitedNodes = Set(limits.keys)
+        return gone.sorted().map { .volumeLimits(node: $0, [:]) }
+            + limits.sorted { $0.key < $1.key }.map { .volumeLimits(node: $0.key, $0.value) }
+    }
+
+    private mutating func losses(of type: ObjectType, unlike listed: ObjectCollector) -> [ClusterChange] {
+        switch type.kind {
+        case "Pod":
+            let present = Dictionary(listed.pods.map { ($0.id, $0.uid) }, uniquingKeysWith: { _, last in last })
+            let gone = pods.values.flatMap(\.values).map(\.pod).filter { present[$0.id] != $0.uid }
+            for id in gone.map(\.id) {
+                pods[id.namespace]?[id.name] = nil
+                devices.removeUser(id)
+            }
+            return gone.sorted { $0.id < $1.id }.map { .podGone($0.id, uid: $0.uid) } + recount()
+        case "Node":
+            let gone = nodes.subtracting(listed.nodes.map(\.name))
+            nodes.subtract(gone)
+            return gone.sorted().map { .nodeGone($0) }
+        case "PodDisruptionBudget":
+            let gone = budgets.subtracting(listed.budgets.map(\.id))
+            budgets.subtract(gone)
+            return gone.sorted().map { .budgetGone($0) }
+        case "Namespace":
+            let gone = namespaces.subtracting(listed.namespaces.keys)
+            namespaces.subtract(gone)
+            return gone.sorted().map { .namespaceGone($0) }
+        default: return lostParts(of: type, unlike: listed).flatMap { changes(by: $0, gone: true) }
+        }
+    }
+
+    /// Objects that others lean on, which are known whole.
+    private func lostParts(of type: ObjectType, unlike listed: ObjectCollector) -> [ParsedKubernetesObject] {
+        switch type.kind {
+        case "PersistentVolumeClaim":
+            storage.claims.values.filter { listed.storage.claims[$0.id] == nil }.map { .claim($0) }
+        case "PersistentVolume":
+            storage.volumes.values.filter { listed.storage.volumes[$0.name] == nil }.map { .volume($0) }
+        case "StorageClass":
+            storage.classes.values.filter { listed.storage.classes[$0.name] == nil }.map { .storageClass($0) }
+        default:
+            owners.controllers.values.filter { controller in
+                controller.workload.id.kind == type.kind && listed.owners.controllers[controller.workload.id] == nil
+            }.map { .controller($0) }
+        }
+    }
+}
+
+extension ObjectCollector {
+    /// Those that mean something by themselves, or to one volume or pod.
+    fileprivate var objects: [ParsedKubernetesObject] {
+        let workloads = owners.controllers.values.map { ParsedKubernetesObject.controller($0) }
+        let claims = storage.claims.values.map { ParsedKubernetesObject.claim($0) }
+        let volumes = storage.volumes.values.map { ParsedKubernetesObject.volume($0) }
+        let classes = storage.classes.values.map { ParsedKubernetesObject.storageClass($0) }
+        let machines = nodes.map { ParsedKubernetesObject.node($0, images: images[$0.name]) }
+        return machines + zip(pods, makes).map { .pod($0, $1) } + budgets.map { .budget($0) } + workloads + claims
+            + volumes + classes + namespaces.map { .namespace($0.key, labels: $0.value, uid: "") }
+    }
+}

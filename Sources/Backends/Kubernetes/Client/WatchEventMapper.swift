@@ -1,0 +1,210 @@
+import BackendAPI
+import ClusterModel
+import Synchronization
+
+/// Works out what watched objects mean together: pods and their owners, claims and their volumes.
+final class WatchEventMapper: Sendable {
+    /// A pod as it was read, without what follows from its controller.
+    typealias ParsedPod = (pod: Pod, make: PodSpecAtCreation)
+
+    struct KnownObjects {
+        var owners: ControllerIndex
+        /// See ``Owners/partsOfRollouts``.
+        var partsOfRollouts: [WorkloadID: [WorkloadID: Workload]]
+        var storage: StorageObjects
+        var devices: DRAObjectIndex
+        let images: PullPolicyNeverImages
+        /// As they were told last.
+        var counted: DeviceInventory
+        var limitedNodes: Set<String>
+        var leaders: [String: String]
+        /// By namespace and name.
+        var pods: [String: [String: ParsedPod]]
+        var nodes: Set<String>
+        var budgets: Set<BudgetID>
+        var namespaces: Set<String>
+        /// What API servers behave as, by node, as far as their pods tell by themselves.
+        var servers: [String: Version]
+    }
+
+    private let known: Mutex<KnownObjects>
+    private let turn = Mutex(())
+    private let fence: LeaseFence?
+
+    /// - Parameter fence: is told who has the cluster's lease.
+    init(_ collector: ObjectCollector, fence: LeaseFence? = nil) {
+        self.fence = fence
+        let owners = collector.informedOwners
+        known = Mutex(
+            KnownObjects(
+                owners: owners,
+                partsOfRollouts: owners.partsOfRollouts,
+                storage: collector.storage,
+                devices: collector.devices,
+                images: collector.unpulledImages,
+                counted: DeviceCounter.devices(collector.devices),
+                limitedNodes: Set(collector.volumeLimits.keys),
+                leaders: collector.leaders,
+                pods: zip(collector.pods, collector.makes).reduce(into: [:]) { pods, read in
+                    pods[read.0.id.namespace, default: [:]][read.0.id.name] = read
+                },
+                nodes: Set(collector.nodes.map(\.name)),
+                budgets: Set(collector.budgets.map(\.id)),
+                namespaces: Set(collector.namespaces.keys),
+                servers: collector.serverPods.compactMapValues { $0.behaviour(nil) }
+            )
+        )
+    }
+
+    /// Lets one watch at a time work out changes and tell them. The watch of a controller tells of its pods too, and must not
+    /// do so after the watch of pods has told something newer.
+    func inTurn<Value: Sendable>(_ body: () throws -> Value) rethrows -> Value { try turn.withLock { _ in try body() } }
+
+    /// What a new list of one kind means: all that is there, and what has gone since it was looked at last.
+    func changes(relisting type: ObjectType, _ listed: ObjectCollector) -> [ClusterChange] {
+        known.withLock { $0.changes(relisting: type, listed) }
+    }
+
+    /// What an object of a watch means; empty where it is nothing to us.
+    func changes(of type: ObjectType, gone: Bool, _ cursor: inout JSONCursor) throws -> [ClusterChange] {
+        let start = cursor
+        let object = try ParsedKubernetesObject(type, &cursor, ParseCache())
+        if case .pod(let pod, _) = object, pod.isProbePod { return [] }
+        let servers = gone ? [:] : object.servers(from: start)
+        if case .lease(let lease) = object, lease.isOurs { fence?.saw(gone ? "" : lease.holder) }
+        return known.withLock { $0.changes(by: object, gone: gone) + $0.changes(by: servers) }
+    }
+}
+
+extension ParsedKubernetesObject {
+    /// The API server that a pod is, by its node.
+    ///
+    /// - Parameter start: where the object begins.
+    fileprivate func servers(from start: JSONCursor) -> [String: APIServerPod] {
+        guard case .pod(let pod, _) = self, let node = pod.node, let server = APIServerPod(pod, json: start) else {
+            return [:]
+        }
+        return [node: server]
+    }
+}
+
+extension WatchEventMapper.KnownObjects {
+    mutating func changes(by object: ParsedKubernetesObject, gone: Bool) -> [ClusterChange] {
+        switch object {
+        case .node(var node, let listed):
+            nodes.hold(node.name, !gone)
+            node.missingImages = images.missing(among: listed)
+            return [gone ? .nodeGone(node.name) : .node(node)]
+        case .pod(let pod, let make):
+            pods[pod.id.namespace, default: [:]][pod.id.name] = gone ? nil : (pod, make)
+            let claimed = devices.putUser(pod, make.deviceClaims, gone: gone) ? recount() : []
+            return [gone ? .podGone(pod.id, uid: pod.uid) : .pod(traced((pod, make)))] + claimed
+        case .budget(let budget):
+            budgets.hold(budget.id, !gone)
+            return [gone ? .budgetGone(budget.id) : .budget(budget)]
+        case .namespace(let name, let labels, _):
+            namespaces.hold(name, !gone)
+            return [gone ? .namespaceGone(name) : .namespace(name, labels: labels)]
+        case .controller(let controller): return changes(by: controller, gone: gone)
+        case .revision(let revision):
+            owners.revisions[revision.id] = gone ? nil : revision.template
+            return []
+        case .podGroup(let group):
+            owners.put(group, gone: gone)
+            return []
+        case .volumeLimits(let limits):
+            limitedNodes.hold(limits.node, !gone)
+            return [.volumeLimits(node: limits.node, gone ? [:] : limits.counts)]
+        case .device(let object):
+            devices.put(object, gone: gone)
+            return recount()
+        case .claim(let claim):
+            storage.claims[claim.id] = gone ? nil : claim
+            return [gone ? .volumeGone(claim.id) : .volume(storage.volume(claim))]
+        case .volume(let volume):
+            storage.volumes[volume.name] = gone ? nil : volume
+            return storage.claims(on: volume.name).map { .volume(storage.volume($0)) }
+        case .storageClass(let storageClass):
+            storage.classes[storageClass.name] = gone ? nil : storageClass
+            return storage.pending.map { .volume(storage.volume($0)) }
+        case .lease(let lease): return changes(by: lease, gone: gone)
+        case .apiHosts, .webhooks, .service, .quota, .storageDriver, .storagePool, .recommendation, .autoscaler:
+            return []
+        }
+    }
+
+    private func traced(_ read: WatchEventMapper.ParsedPod) -> Pod {
+        var pod = read.pod
+        owners.trace(&pod, read.make)
+        owners.foresee(&pod, made: read.make.containers)
+        return pod
+    }
+
+    /// A controller decides whose its pods are and what takes their place, so these change with it.
+    private mutating func changes(by controller: WorkloadController, gone: Bool) -> [ClusterChange] {
+        let (id, workload) = (controller.workload.id, controller.workload(startingFirst: owners.startsFirst))
+        let (earlier, present) = (owners.controllers[id], gone ? nil : controller)
+        let own = earlier == present ? [] : pods(under: id)
+        let before = own.map(traced)
+        owners.controllers[id] = present
+        var told: [ClusterChange] = []
+        if let earlier, earlier.above != controller.above {
+            told = earlier.above.map { changes(of: $0, by: earlier.workload, gone: true) } ?? [.workloadGone(id)]
+        }
+        let alone: ClusterChange = gone ? .workloadGone(id) : .workload(workload)
+        told += controller.above.map { changes(of: $0, by: controller.workload, gone: gone) } ?? [alone]
+        return told + zip(own.map(traced), before).filter { $0 != $1 }.map { .pod($0.0) }
+    }
+
+    /// The pods that the controller makes itself or by another, in the order of their names.
+    private func pods(under id: WorkloadID) -> [WatchEventMapper.ParsedPod] {
+        pods[id.namespace, default: [:]].values.filter { read in
+            guard let owner = read.pod.owner else { return false }
+            let maker = WorkloadID(kind: owner.kind, namespace: id.namespace, name: owner.name)
+            // A ReplicaSet that has not been seen yet is taken for a Deployment's by its name.
+            return maker == id || owners.controllers[maker].map { $0.above == id } ?? owner.name.hasPrefix(id.name)
+        }.sorted { $0.pod.id.name < $1.pod.id.name }
+    }
+
+    /// A Deployment says itself how many pods it wants.
+    private mutating func changes(of whole: WorkloadID, by part: Workload, gone: Bool) -> [ClusterChange] {
+        guard whole.rollsOut else { return [] }
+        var parts = partsOfRollouts[whole, default: [:]]
+        parts[part.id] = gone ? nil : part
+        partsOfRollouts[whole] = parts.isEmpty ? nil : parts
+        return [parts.isEmpty ? .workloadGone(whole) : .workload(Workload(id: whole, parts: parts.values))]
+    }
+
+    /// Claims come and go with pods, and mostly say what is known of their pod already.
+    mutating func recount() -> [ClusterChange] {
+        let counted = DeviceCounter.devices(devices)
+        defer { self.counted = counted }
+        return counted == self.counted ? [] : [.devices(counted)]
+    }
+
+    /// An upgrade replaces API servers one by one.
+    mutating func changes(by pods: [String: APIServerPod]) -> [ClusterChange] {
+        let told = pods.compactMapValues { $0.behaviour(nil) }.filter { servers[$0.key] != $0.value }
+        servers.merge(told) { $1 }
+        return told.sorted { $0.key < $1.key }.map { .serverBehaviour(node: $0.key, $0.value) }
+    }
+
+    /// Elections are renewed every few seconds, and won by another node rarely.
+    private mutating func changes(by lease: LeaderLease, gone: Bool) -> [ClusterChange] {
+        guard lease.isElection else { return [] }
+        var after = leaders
+        after[lease.id.name] = gone ? nil : lease.node
+        return changes(of: after)
+    }
+
+    mutating func changes(of after: [String: String]) -> [ClusterChange] {
+        defer { leaders = after }
+        return Set(leaders.values) == Set(after.values) ? [] : [.leaders(Set(after.values))]
+    }
+}
+
+extension Set {
+    fileprivate mutating func hold(_ element: Element, _ isThere: Bool) {
+        if isThere { insert(element) } else { remove(element) }
+    }
+}

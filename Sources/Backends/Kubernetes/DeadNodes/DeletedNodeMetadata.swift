@@ -1,0 +1,40 @@
+import ClusterModel
+import Foundation
+import Support
+
+/// What people had given nodes that are deleted by now, so that their heirs, or they themselves, get it again: the
+/// ConfigMap `kube-system/evenkeel-nodes`.
+struct DeletedNodeMetadata {
+    static let name = "evenkeel-nodes"
+    /// The oldest go first: a ConfigMap holds no more than a mebibyte.
+    private static let limit = 300
+
+    private struct Entry: Codable {
+        var deletedAt: Instant
+        var traits: CustomNodeMetadata
+    }
+
+    private(set) var map: StoredConfigMap
+
+    init(_ map: StoredConfigMap?) { self.map = map ?? StoredConfigMap(name: Self.name) }
+
+    func traits(of node: String) -> CustomNodeMetadata? { map.data[node].flatMap(Self.entry)?.traits }
+
+    mutating func keep(_ traits: CustomNodeMetadata, of node: String, at now: Instant) throws {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        let entry = Entry(deletedAt: now, traits: traits)
+        map.data[node] = String(decoding: try encoder.encode(entry), as: UTF8.self)
+        guard map.data.count > Self.limit else { return }
+        let oldest = map.data.min { Self.age($0) < Self.age($1) }
+        if let oldest { map.data[oldest.key] = nil }
+    }
+
+    private static func entry(_ text: String) -> Entry? {
+        tryOrLog { try JSONDecoder().decode(Entry.self, from: Data(text.utf8)) }
+    }
+
+    private static func age(_ element: Labels.Element) -> Instant {
+        entry(element.value)?.deletedAt ?? Instant(milliseconds: 0)
+    }
+}

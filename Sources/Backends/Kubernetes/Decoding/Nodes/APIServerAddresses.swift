@@ -1,0 +1,32 @@
+/// The addresses of the API's own service, `default/kubernetes`: those of the machines that serve it.
+///
+/// Read from its Endpoints or EndpointSlice; empty for any other service.
+struct APIServerAddresses: Hashable {
+    var name = ""
+    private(set) var hosts: Set<String> = []
+
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var head = ObjectMetadata()
+        var addresses: Set<String> = []
+        try cursor.object { cursor, key in
+            switch key {
+            case "metadata": try head.read(&cursor, shared, annotations: .none)
+            case "subsets":
+                try cursor.array { cursor in
+                    try cursor.object { cursor, key in
+                        guard key.is("addresses") else { return try cursor.skip() }
+                        try cursor.array { if let address = try $0.map()["ip"] { addresses.insert(address) } }
+                    }
+                }
+            case "endpoints":
+                try cursor.array { cursor in
+                    try cursor.object(at: "addresses") { try $0.array { addresses.insert(try $0.text()) } }
+                }
+            default: try cursor.skip()
+            }
+        }
+        name = head.name
+        let service = head.labels["kubernetes.io/service-name"] ?? head.name
+        if head.home == "default", service == "kubernetes" { hosts = addresses }
+    }
+}

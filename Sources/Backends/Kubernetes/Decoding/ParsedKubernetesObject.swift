@@ -1,0 +1,147 @@
+import ClusterModel
+import Support
+
+/// An object of a kind that matters here.
+enum ParsedKubernetesObject {
+    /// With the names of all its images, where they are known.
+    case node(Node, images: Set<String>?)
+    case pod(Pod, PodSpecAtCreation)
+    case budget(DisruptionBudget)
+    case controller(WorkloadController)
+    case claim(PersistentVolumeClaim)
+    case revision(ControllerRevision)
+    case volume(PersistentVolume)
+    case volumeLimits(CSINodeLimits)
+    case device(DRAObject)
+    case podGroup(PodGroup)
+    case storageClass(StorageClass)
+    case storageDriver(CSIDriver)
+    case storagePool(CSIStorageCapacity)
+    case namespace(String, labels: Labels, uid: String)
+    case lease(LeaderLease)
+    case apiHosts(APIServerAddresses)
+    case webhooks(configuration: String, [FailClosedWebhook])
+    case service(ServiceSelector)
+    case quota(PodQuota)
+    case recommendation(VPARecommendation)
+    case autoscaler(HorizontalPodAutoscaler)
+
+    /// Reads an object of a known type.
+    ///
+    /// - Throws: `JSONError` that names the object.
+    init(_ type: ObjectType, _ cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        let start = cursor
+        do {
+            self = try Self.read(type, &cursor, shared)
+            if name.isEmpty { throw start.error("the object has no name") }
+        } catch var error as JSONError {
+            error.subject = Self.subject(type, start)
+            throw error
+        }
+    }
+
+    private static func read(
+        _ type: ObjectType,
+        _ cursor: inout JSONCursor,
+        _ shared: ParseCache
+    ) throws -> ParsedKubernetesObject {
+        switch type.kind {
+        case "Pod":
+            let (pod, make) = try shared.pod(&cursor)
+            return .pod(pod, make)
+        case "Node":
+            var images: Set<String>?
+            let node = try Node(json: &cursor, shared, &images)
+            return .node(node, images: images)
+        case "PodDisruptionBudget":
+            let isBeta = type.apiVersion == "policy/v1beta1"
+            return .budget(try DisruptionBudget(json: &cursor, isBeta: isBeta, shared))
+        case "PersistentVolumeClaim": return .claim(try PersistentVolumeClaim(json: &cursor, shared))
+        case "PersistentVolume": return .volume(try PersistentVolume(json: &cursor, shared))
+        case "StorageClass": return .storageClass(try StorageClass(json: &cursor, shared))
+        case "CSIDriver": return .storageDriver(try CSIDriver(json: &cursor, shared))
+        case "CSIStorageCapacity": return .storagePool(try CSIStorageCapacity(json: &cursor, shared))
+        case "Namespace": return try readNamespace(&cursor, shared)
+        case "ValidatingWebhookConfiguration", "MutatingWebhookConfiguration":
+            return try readWebhooks(type.kind, &cursor, shared)
+        case "Service": return .service(try ServiceSelector(json: &cursor, shared))
+        case "ResourceQuota": return .quota(try PodQuota(json: &cursor, shared))
+        case "VerticalPodAutoscaler": return .recommendation(try VPARecommendation(json: &cursor, shared))
+        case "HorizontalPodAutoscaler": return .autoscaler(try HorizontalPodAutoscaler(json: &cursor, shared))
+        case "Lease": return .lease(try LeaderLease(json: &cursor, shared))
+        case "Endpoints", "EndpointSlice": return .apiHosts(try APIServerAddresses(json: &cursor, shared))
+        case "ControllerRevision": return .revision(try ControllerRevision(json: &cursor, shared))
+        case "CSINode": return .volumeLimits(try CSINodeLimits(json: &cursor, shared))
+        case "PodGroup": return .podGroup(try PodGroup(json: &cursor, shared))
+        case "ResourceClaim": return .device(.claim(try DeviceClaim(json: &cursor, shared, isTemplate: false)))
+        case "ResourceClaimTemplate":
+            return .device(.template(try DeviceClaim(json: &cursor, shared, isTemplate: true)))
+        case "ResourceSlice": return .device(.slice(try DeviceSlice(json: &cursor, shared)))
+        case "DeviceClass": return .device(.deviceClass(try DeviceClass(json: &cursor, shared)))
+        case "DeviceTaintRule": return .device(.taintRule(try DeviceTaintRule(json: &cursor, shared)))
+        default: return .controller(try WorkloadController(kind: type.kind, json: &cursor, shared))
+        }
+    }
+
+    private static func readNamespace(_ cursor: inout JSONCursor, _ shared: ParseCache) throws -> ParsedKubernetesObject
+    {
+        var head = ObjectMetadata()
+        try cursor.object(at: "metadata") { try head.read(&$0, shared, annotations: .none) }
+        // The API server gives every namespace this label.
+        head.labels["kubernetes.io/metadata.name"] = head.name
+        return .namespace(head.name, labels: head.labels, uid: head.uid)
+    }
+
+    private static func readWebhooks(
+        _ kind: String,
+        _ cursor: inout JSONCursor,
+        _ shared: ParseCache
+    ) throws -> ParsedKubernetesObject {
+        var head = ObjectMetadata()
+        var webhooks: [FailClosedWebhook] = []
+        try cursor.object { cursor, key in
+            switch key {
+            case "metadata": try head.read(&cursor, shared, annotations: .none)
+            case "webhooks": webhooks = try FailClosedWebhook.required(by: &cursor)
+            default: try cursor.skip()
+            }
+        }
+        for index in webhooks.indices { webhooks[index].configuration = "\(kind.lowercased())/\(head.name)" }
+        return .webhooks(configuration: head.name, webhooks)
+    }
+
+    private var name: String {
+        switch self {
+        case .node(let node, _): node.name
+        case .pod(let pod, _): pod.id.name
+        case .revision(let revision): revision.id.name
+        case .volumeLimits(let limits): limits.node
+        case .device(let object): object.name
+        case .podGroup(let group): group.id.name
+        case .budget(let budget): budget.id.name
+        case .controller(let controller): controller.workload.id.name
+        case .claim(let claim): claim.id.name
+        case .volume(let volume): volume.name
+        case .storageClass(let storageClass): storageClass.name
+        case .storageDriver(let driver): driver.name
+        case .storagePool(let pool): pool.id.name
+        case .namespace(let name, _, _): name
+        case .lease(let lease): lease.id.name
+        case .apiHosts(let service): service.name
+        case .webhooks(let name, _): name
+        case .service(let service): service.id.name
+        case .quota(let quota): quota.name
+        case .recommendation(let recommendation): recommendation.name
+        case .autoscaler(let autoscaler): autoscaler.name
+        }
+    }
+
+    /// Who an object is that cannot be read, as far as it says so before it breaks.
+    private static func subject(_ type: ObjectType, _ start: JSONCursor) -> String {
+        var ahead = start
+        var head = ObjectMetadata()
+        tryOrLog { try ahead.object(at: "metadata") { try head.read(&$0, annotations: .none) } }
+        if head.name.isEmpty { return "a \(type.kind)" }
+        return head.namespace.isEmpty ? "\(type.kind) \(head.name)" : "\(type.kind) \(head.namespace)/\(head.name)"
+    }
+}

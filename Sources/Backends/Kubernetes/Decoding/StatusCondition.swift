@@ -1,0 +1,39 @@
+/// One entry of a status's conditions.
+struct StatusCondition {
+    private var type: JSONStringSlice?
+    private(set) var isTrue = false
+    private(set) var reason: JSONStringSlice?
+    private(set) var message: JSONStringSlice?
+    /// When its status was another one last.
+    private(set) var changed: JSONStringSlice?
+    /// When it was looked at last; nodes say so.
+    private(set) var reported: JSONStringSlice?
+
+    /// Its type.
+    var name: String { type?.text ?? "" }
+
+    func `is`(_ name: StaticString) -> Bool { type?.is(name) ?? false }
+
+    static func each(
+        _ cursor: inout JSONCursor,
+        _ shared: ParseCache = ParseCache(),
+        _ body: (StatusCondition) throws -> Void
+    ) throws {
+        try cursor.array { cursor in
+            var condition = StatusCondition()
+            try cursor.object { cursor, key in
+                switch key {
+                case "type": condition.type = try cursor.spanIfText()
+                case "status": condition.isTrue = try cursor.spanIfText()?.is("True") ?? false
+                case "reason": condition.reason = try cursor.spanIfText()
+                case "lastTransitionTime":
+                    condition.changed = try shared.own(.nothing, &cursor) { try $0.spanIfText() }
+                case "message": condition.message = try shared.own(.nothing, &cursor) { try $0.spanIfText() }
+                case "lastHeartbeatTime": condition.reported = try cursor.spanIfText()
+                default: try shared.skip(&cursor)
+                }
+            }
+            try body(condition)
+        }
+    }
+}

@@ -1,0 +1,27 @@
+import ClusterModel
+
+/// A ControllerRevision of a StatefulSet: an earlier or the present template.
+struct ControllerRevision: Hashable {
+    var id = PodID(namespace: "", name: "")
+    /// Nil for revisions of other kinds.
+    var template: PodTemplate?
+
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var head = ObjectMetadata()
+        var data: JSONCursor?
+        try cursor.object { cursor, key in
+            switch key {
+            case "metadata": try head.read(&cursor, shared, annotations: .none)
+            case "data":
+                data = cursor
+                try cursor.skip()
+            default: try cursor.skip()
+            }
+        }
+        id = head.id
+        guard head.owner?.kind == "StatefulSet", var data else { return }
+        try data.object(at: "spec") { spec in
+            try spec.object(at: "template") { template = try PodTemplate(json: &$0, shared) }
+        }
+    }
+}

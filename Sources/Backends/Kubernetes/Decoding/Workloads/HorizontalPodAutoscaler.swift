@@ -1,0 +1,20 @@
+import ClusterModel
+
+/// A HorizontalPodAutoscaler: it sets how many pods its workload has, and takes other changes of that back.
+struct HorizontalPodAutoscaler: Hashable {
+    var name = ""
+    var workload = WorkloadID(kind: "", namespace: "", name: "")
+
+    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+        var (head, target) = (ObjectMetadata(), [String: String]())
+        try cursor.object { cursor, key in
+            switch key {
+            case "metadata": try head.read(&cursor, shared, annotations: .none)
+            case "spec": try cursor.object(at: "scaleTargetRef") { target = try $0.map() }
+            default: try cursor.skip()
+            }
+        }
+        name = head.name
+        workload = WorkloadID(kind: target["kind"] ?? "", namespace: head.home, name: target["name"] ?? "")
+    }
+}

@@ -1,0 +1,75 @@
+import ClusterModel
+
+/// An object of Dynamic Resource Allocation.
+enum DRAObject {
+    case claim(DeviceClaim)
+    case template(DeviceClaim)
+    case deviceClass(DeviceClass)
+    case slice(DeviceSlice)
+    case taintRule(DeviceTaintRule)
+
+    var name: String {
+        switch self {
+        case .claim(let claim), .template(let claim): claim.id.name
+        case .deviceClass(let found): found.name
+        case .slice(let slice): slice.name
+        case .taintRule(let rule): rule.name
+        }
+    }
+}
+
+/// What drivers offer, what is claimed of it, and who uses which claim.
+struct DRAObjectIndex: Sendable {
+    private(set) var claims: [ClaimID: DeviceClaim] = [:]
+    private(set) var templates: [ClaimID: DeviceClaim] = [:]
+    private(set) var classes: [String: DeviceClass] = [:]
+    private(set) var slices: [String: DeviceSlice] = [:]
+    private(set) var taintRules: [String: DeviceTaintRule] = [:]
+    /// Unfinished pods that claim devices.
+    private(set) var users: [PodID: [ResourceClaimReference]] = [:]
+
+    var isEmpty: Bool { classes.isEmpty && slices.isEmpty && users.isEmpty }
+
+    /// Without claims, what could not be read about devices changes no plan.
+    var areClaimed: Bool { !users.isEmpty || !claims.isEmpty }
+
+    mutating func put(_ object: DRAObject, gone: Bool) {
+        switch object {
+        case .claim(let claim): claims[claim.id] = gone ? nil : claim
+        case .template(let template): templates[template.id] = gone ? nil : template
+        case .deviceClass(let found): classes[found.name] = gone ? nil : found
+        case .slice(let slice): slices[slice.name] = gone ? nil : slice
+        case .taintRule(let rule): taintRules[rule.name] = gone ? nil : rule
+        }
+    }
+
+    /// - Returns: whether the pod has, or had, a say in what is claimed.
+    mutating func putUser(_ pod: Pod, _ uses: [ResourceClaimReference], gone: Bool = false) -> Bool {
+        if uses.isEmpty, users.isEmpty { return false }
+        let uses = gone || pod.isFinished || uses.isEmpty ? nil : uses
+        defer { users[pod.id] = uses }
+        return users[pod.id] != uses
+    }
+
+    mutating func merge(_ other: DRAObjectIndex) {
+        claims.merge(other.claims) { $1 }
+        templates.merge(other.templates) { $1 }
+        classes.merge(other.classes) { $1 }
+        slices.merge(other.slices) { $1 }
+        taintRules.merge(other.taintRules) { $1 }
+        users.merge(other.users) { $1 }
+    }
+
+    /// Takes the objects of one kind as `listed` has them.
+    mutating func replace(_ kind: String, by listed: DRAObjectIndex) {
+        switch kind {
+        case "ResourceClaim": claims = listed.claims
+        case "ResourceClaimTemplate": templates = listed.templates
+        case "DeviceClass": classes = listed.classes
+        case "DeviceTaintRule": taintRules = listed.taintRules
+        default: slices = listed.slices
+        }
+    }
+
+    mutating func removeUser(_ pod: PodID) { users[pod] = nil }
+}

@@ -1,0 +1,66 @@
+import ClusterModel
+
+/// How much of something a selector wants a device to have: `device.capacity["DOMAIN"].NAME.compareTo(quantity("40Gi")) >= 0`.
+struct DeviceCapacitySelector: Hashable, Sendable {
+    private let domain: String
+    private let name: String
+    private let order: String
+    /// In thousandths.
+    private let amount: Int64
+
+    private static let orders = [">=", "<=", "==", ">", "<"]
+
+    /// Nil for any other expression.
+    init?(_ expression: Substring) {
+        var text = CELScanner(expression)
+        guard text.take("device.capacity["), let domain = text.takeQuoted(), text.take("]."),
+            let name = text.takeName(), text.take(".compareTo(quantity("),
+            let amount = text.takeQuoted().flatMap({ QuantityParser.milli($0) }), text.take("))"),
+            let order = Self.orders.first(where: { text.take($0) }), text.take("0"), text.isEmpty
+        else { return nil }
+        (self.domain, self.name, self.order, self.amount) = (domain, name, order, amount)
+    }
+
+    /// What a driver says without a domain is in its own.
+    func isMet(by device: DeviceSlice.Device, of driver: String) -> Bool {
+        let own = domain == driver ? device.amounts[name] : nil
+        guard let size = device.amounts["\(domain)/\(name)"] ?? own else { return false }
+        return switch order {
+        case ">=": size >= amount
+        case "<=": size <= amount
+        case "==": size == amount
+        case ">": size > amount
+        default: size < amount
+        }
+    }
+}
+
+/// What is left of an expression, read from its beginning; white space means nothing.
+private struct CELScanner {
+    private var text: Substring
+
+    init(_ text: Substring) { self.text = text }
+
+    var isEmpty: Bool { text.allSatisfy(\.isWhitespace) }
+
+    mutating func take(_ word: String) -> Bool {
+        let rest = text.drop(while: \.isWhitespace)
+        guard rest.hasPrefix(word) else { return false }
+        text = rest.dropFirst(word.count)
+        return true
+    }
+
+    mutating func takeName() -> String? {
+        let name = text.prefix { $0.isLetter || $0.isNumber || $0 == "_" }
+        text = text.dropFirst(name.count)
+        return name.isEmpty ? nil : String(name)
+    }
+
+    mutating func takeQuoted() -> String? {
+        guard let mark = text.first, "\"'".contains(mark) else { return nil }
+        let rest = text.dropFirst()
+        guard let end = rest.firstIndex(of: mark), !rest[..<end].contains("\\") else { return nil }
+        text = rest[rest.index(after: end)...]
+        return String(rest[..<end])
+    }
+}

@@ -1,0 +1,70 @@
+import Foundation
+
+/// What the bytes of a file are, told by how they begin.
+enum SnapshotFormat: Hashable {
+    /// Objects or lists; what stands before them is what a terminal has shown.
+    case json(at: Int)
+    case yaml(at: Int)
+    /// As some shells write what a program prints.
+    case utf16(String.Encoding)
+    case gzip
+    case tar
+    case zip
+    case other(SnapshotError.UnsupportedFormat)
+    case unknown
+    case empty
+
+    init(_ bytes: UnsafeBufferPointer<UInt8>) {
+        self = Self.packing(bytes) ?? Self.text(bytes)
+    }
+
+    private static func packing(_ bytes: UnsafeBufferPointer<UInt8>) -> SnapshotFormat? {
+        if bytes.starts(with: Gzip.mark) { return .gzip }
+        if bytes.starts(with: [0x28, 0xB5, 0x2F, 0xFD]) { return .other(.zstandard) }
+        if bytes.starts(with: Array("PK\u{3}\u{4}".utf8)) { return .zip }
+        if bytes.starts(with: [0xFF, 0xFE]) { return .utf16(.utf16LittleEndian) }
+        if bytes.starts(with: [0xFE, 0xFF]) { return .utf16(.utf16BigEndian) }
+        if bytes.count >= 512, bytes[257..<262].elementsEqual("ustar".utf8) { return .tar }
+        guard bytes.count > 1, (bytes[0] == 0) != (bytes[1] == 0) else { return nil }
+        return .utf16(bytes[1] == 0 ? .utf16LittleEndian : .utf16BigEndian)
+    }
+
+    /// Some editors and shells begin UTF-8 with it.
+    private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
+    /// How many lines may stand before the objects.
+    private static let mostLines = 50
+
+    private static func text(_ bytes: UnsafeBufferPointer<UInt8>) -> SnapshotFormat {
+        var line = bytes.starts(with: byteOrderMark) ? byteOrderMark.count : 0
+        var isFirst = true
+        for _ in 0..<mostLines {
+            let place = bytes.endOfSpace(from: line)
+            guard place < bytes.count else { return isFirst ? .empty : .unknown }
+            let start = bytes[line..<place].lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? line
+            let words = String(decoding: bytes[place..<min(place + 40, bytes.count)], as: UTF8.self)
+            if let form = form(of: words, from: place, line: start, isFirst: isFirst) { return form }
+            guard let end = bytes[place...].firstIndex(of: UInt8(ascii: "\n")) else { return .unknown }
+            isFirst = false
+            line = end + 1
+        }
+        return .unknown
+    }
+
+    /// - Parameter words: how a line begins that is not empty.
+    private static func form(of words: String, from place: Int, line: Int, isFirst: Bool) -> SnapshotFormat? {
+        // A line of a log may begin with a bracket too.
+        let isArray =
+            words.hasPrefix("[") && (isFirst || words.dropFirst().first.map { $0 == "{" || $0.isWhitespace } ?? true)
+        if words.hasPrefix("{") || isArray { return .json(at: place) }
+        if beginningsOfYAML.contains(where: words.hasPrefix) { return .yaml(at: line) }
+        if words.hasPrefix("NAME ") || words.hasPrefix("NAMESPACE ") { return .other(.table) }
+        if words.hasPrefix("Name: ") { return .other(.description) }
+        return isFirst && words.hasPrefix("<") ? .other(.page) : nil
+    }
+
+    private static let beginningsOfYAML =
+        ["---", "%YAML"]
+        + ["", "- "].flatMap { item in
+            ["apiVersion:", "kind:", "items:", "metadata:"].map { item + $0 }
+        }
+}

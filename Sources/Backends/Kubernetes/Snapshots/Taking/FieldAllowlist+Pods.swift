@@ -1,0 +1,123 @@
+import ClusterModel
+import KubernetesReleases
+
+/// What the readers of pods and of their templates look at.
+extension FieldAllowlist {
+    static let podSpec = FieldAllowlist.strict(
+        [
+            "nodeName": .name, "containers": .list(container), "initContainers": .list(container), "overhead": .plain,
+            "resources": resources, "hostNetwork": .plain, "nodeSelector": .labels, "tolerations": .list(toleration),
+            "terminationGracePeriodSeconds": .plain, "restartPolicy": .plain, "priority": .plain,
+            "preemptionPolicy": .plain,
+            "volumes": .list(volume), "affinity": affinity, "topologySpreadConstraints": .list(spread),
+            "os": .object(["name": .plain]), "schedulerName": .name,
+            "hostUsers": .plain, "hostPID": .plain, "hostIPC": .plain, "securityContext": securityContext,
+            "schedulingGates": .list(.object(["name": .name])),
+            "schedulingGroup": .object(["podGroupName": .name]),
+            "workloadRef": .object(["name": .name, "podGroup": .name]),
+            "resourceClaims": .list(
+                .object(["name": .name, "resourceClaimName": .name, "resourceClaimTemplateName": .name])
+            ),
+        ],
+        knowing: .podSpec
+    )
+
+    static let podStatus = FieldAllowlist.object([
+        "phase": .plain, "nominatedNodeName": .name, "qosClass": .plain, "conditions": .conditions,
+        "containerStatuses": .list(containerStatus), "resources": resources, "allocatedResources": .plain,
+        "initContainerStatuses": .list(containerStatus),
+        "resourceClaimStatuses": .list(.object(["name": .name, "resourceClaimName": .name])),
+        "extendedResourceClaimStatus": .object(["resourceClaimName": .name]),
+    ])
+
+    private static let containerStatus = FieldAllowlist.object([
+        "name": .name, "allocatedResources": .plain, "resources": resources,
+    ])
+
+    private static let container = FieldAllowlist.strict(
+        [
+            "name": .name, "restartPolicy": .plain, "resources": resources, "command": .storeFlag, "args": .storeFlag,
+            "image": .unpulled(.name), "imagePullPolicy": .unpulled(.plain),
+            "restartPolicyRules": .list(.object(["action": .plain])), "securityContext": securityContext,
+            "ports": .list(
+                .object(["hostPort": .plain, "containerPort": .plain, "protocol": .plain, "hostIP": .name])
+            ),
+        ],
+        knowing: .container
+    )
+
+    private static let securityContext = FieldAllowlist.object([
+        "privileged": .plain, "allowPrivilegeEscalation": .plain, "runAsNonRoot": .plain,
+        "capabilities": .object(["add": .plain]),
+    ])
+
+    private static let resources = FieldAllowlist.strict(
+        ["requests": .amounts, "limits": .amounts],
+        knowing: .resources
+    )
+
+    private static let toleration = FieldAllowlist.strict(
+        ["key": .key, "operator": .plain, "value": .value, "effect": .plain, "tolerationSeconds": .plain],
+        knowing: .toleration
+    )
+
+    private static let volume: FieldAllowlist = {
+        var members: [String: FieldAllowlist] = [
+            "name": .name, "emptyDir": .emptyDir(.object(["medium": .plain])), "ephemeral": .presence,
+            "hostPath": .presence, "persistentVolumeClaim": .object(["claimName": .name]),
+        ]
+        for kind in ReleaseTable.kubernetes.volumeKinds { members[kind] = .presence }
+        for (field, disk) in InTreeVolumes.fields { members[field] = .object([disk: .name]) }
+        for (kind, words) in NodeExclusiveInlineVolume.kinds {
+            let names = words.map { ($0, FieldAllowlist.name) } + [("readOnly", FieldAllowlist.plain)]
+            members[kind] = .object(Dictionary(uniqueKeysWithValues: names))
+        }
+        return .strict(members, knowing: .volume)
+    }()
+}
+
+// MARK: Selectors
+
+extension FieldAllowlist {
+    static let requirement = FieldAllowlist.object(["key": .key, "operator": .plain, "values": .list(.value)])
+
+    static let selector = FieldAllowlist.object(["matchLabels": .labels, "matchExpressions": .list(requirement)])
+
+    static let nodeSelector = FieldAllowlist.object([
+        "nodeSelectorTerms": .list(
+            .object([
+                "matchExpressions": .list(requirement),
+                "matchFields": .list(.object(["key": .plain, "operator": .plain, "values": .list(.name)])),
+            ])
+        )
+    ])
+
+    private static let affinity = FieldAllowlist.strict(
+        [
+            "nodeAffinity": required(nodeSelector), "podAffinity": required(.list(podTerm)),
+            "podAntiAffinity": required(.list(podTerm)),
+        ],
+        knowing: .affinity
+    )
+
+    private static func required(_ shape: FieldAllowlist) -> FieldAllowlist {
+        .strict(["requiredDuringSchedulingIgnoredDuringExecution": shape], knowing: .affinity)
+    }
+
+    private static let podTerm = FieldAllowlist.strict(
+        [
+            "labelSelector": selector, "namespaces": .list(.name), "namespaceSelector": selector, "topologyKey": .key,
+            "matchLabelKeys": .list(.key), "mismatchLabelKeys": .list(.key),
+        ],
+        knowing: .nothing
+    )
+
+    private static let spread = FieldAllowlist.strict(
+        [
+            "maxSkew": .plain, "topologyKey": .key, "whenUnsatisfiable": .plain, "labelSelector": selector,
+            "minDomains": .plain, "nodeAffinityPolicy": .plain, "nodeTaintsPolicy": .plain,
+            "matchLabelKeys": .list(.key),
+        ],
+        knowing: .nothing
+    )
+}

@@ -1,0 +1,221 @@
+import ClusterModel
+
+/// Copies from JSON what a shape keeps, without white space.
+struct FilteredJSONWriter {
+    var json: [UInt8] = []
+    /// Nil leaves every name as it is.
+    private let aliases: NameAnonymizer?
+    /// The key of the taint, the toleration or the requirement that is being copied.
+    private var pairKey = ""
+    /// The container that is being copied never pulls its image.
+    private var isUnpulled = false
+    /// False for a pod that keeps no data in emptyDir volumes.
+    var keepsEmptyDirs = true
+
+    init(_ aliases: NameAnonymizer? = nil) { self.aliases = aliases }
+
+    /// Copies an object, its type first.
+    ///
+    /// - Parameters:
+    ///   - writtenAs: the version of the API in which its author writes it, where that is another one.
+    ///   - duties: what a pod does for the cluster; nil where it can do nothing.
+    ///   - hostFolder: where a pod keeps data on its node.
+    mutating func write(
+        _ type: ObjectType,
+        writtenAs: String?,
+        duties: String? = nil,
+        hostFolder: String? = nil,
+        _ members: [String: FieldAllowlist],
+        _ cursor: inout JSONCursor
+    ) throws {
+        put("{\"kind\":\(quoted(type.kind))")
+        if !type.apiVersion.isEmpty { put(",\"apiVersion\":\(quoted(type.apiVersion))") }
+        if let writtenAs { put(",\"\(Self.writtenAs)\":\(quoted(writtenAs))") }
+        if let duties { put(",\"\(Self.duties)\":\(quoted(duties))") }
+        if let hostFolder { put(",\"\(Self.hostFolder)\":\(quoted(rename(hostFolder, .name)))") }
+        try copyMembers(members, knowing: nil, &cursor, isFirst: false)
+        put("}")
+    }
+
+    static let writtenAs = "writtenAs"
+    static let duties = "duties"
+    static let hostFolder = "hostFolder"
+
+    private mutating func put(_ text: String) { json += Array(text.utf8) }
+
+    private mutating func copy(_ shape: FieldAllowlist, _ cursor: inout JSONCursor) throws {
+        switch shape {
+        case .plain, .identity: try copyAsItIs(&cursor)
+        case .amounts:
+            var ahead = cursor
+            for name in try ahead.map().keys { aliases?.keepKey(ofResource: name) }
+            try copyAsItIs(&cursor)
+        case .unpulled(let shape), .emptyDir(let shape): try copy(shape, &cursor)
+        case .presence:
+            try cursor.skip()
+            put("{}")
+        case .labels, .attributes, .annotations: try copyMap(shape, &cursor)
+        case .list(let element): try copyList(element, &cursor)
+        case .conditions: try copyConditions(&cursor)
+        case .object(let members): try copyObject(members, knowing: nil, &cursor)
+        case .strict(let members, let known): try copyObject(members, knowing: known, &cursor)
+        case .storeFlag:
+            let hosts = try Self.storeHosts(cursor).map { rename($0, .name) }
+            try cursor.skip()
+            put("[\(quoted(APIServerPod.storeFlag(naming: hosts)))]")
+        case .name, .key, .value, .holder, .expression: put(quoted(rename(try cursor.text(), shape)))
+        }
+    }
+
+    private static func storeHosts(_ cursor: JSONCursor) throws -> [String] {
+        var ahead = cursor
+        return APIServerPod.storeHosts(in: try ahead.strings())
+    }
+
+    private func rename(_ text: String, _ shape: FieldAllowlist) -> String {
+        var text = text
+        if case .holder = shape { text = text.lastIndex(of: "_").map { String(text[...$0]) } ?? "" }
+        guard let aliases else { return text }
+        return switch shape {
+        case .key: aliases.key(text)
+        case .value: aliases.value(text, of: pairKey)
+        case .expression: aliases.expression(text)
+        default: aliases.name(text)
+        }
+    }
+}
+
+// MARK: Values with parts
+
+extension FilteredJSONWriter {
+    private mutating func copyObject(
+        _ members: [String: FieldAllowlist],
+        knowing known: FieldNameSet?,
+        _ cursor: inout JSONCursor
+    ) throws {
+        let outer = pairKey
+        defer { pairKey = outer }
+        if case .key? = members["key"] {
+            var ahead = cursor
+            let fields = try ahead.map()
+            pairKey = fields["key"] ?? ""
+            if ["Gt", "Lt"].contains(fields["operator"]) { aliases?.keepNumbers(of: pairKey) }
+        }
+        if case .unpulled? = members["image"] {
+            var ahead = cursor
+            isUnpulled = false
+            try ahead.object(at: "imagePullPolicy") { isUnpulled = try $0.spanIfText()?.is("Never") ?? false }
+        }
+        put("{")
+        try copyMembers(members, knowing: known, &cursor, isFirst: true)
+        put("}")
+    }
+
+    /// A null says no more than a member that is not there.
+    private mutating func copyMembers(
+        _ members: [String: FieldAllowlist],
+        knowing known: FieldNameSet?,
+        _ cursor: inout JSONCursor,
+        isFirst: Bool
+    ) throws {
+        var isFirst = isFirst
+        try cursor.object { cursor, key in
+            let name = key.text
+            let shape = members[name]
+            if try cursor.peek() == .null { return try cursor.skip() }
+            if case .storeFlag? = shape, try Self.storeHosts(cursor).isEmpty { return try cursor.skip() }
+            if case .unpulled? = shape, !isUnpulled { return try cursor.skip() }
+            if case .emptyDir? = shape, !keepsEmptyDirs { return try cursor.skip() }
+            if case .identity? = shape, aliases != nil { return try cursor.skip() }
+            if shape == nil {
+                guard let known else { return try cursor.skip() }
+                guard try cursor.skip(key, knowing: known) != nil else { return }
+            }
+            put("\(isFirst ? "" : ",")\(quoted(name)):")
+            isFirst = false
+            if let shape { try copy(shape, &cursor) } else { put("true") }
+        }
+    }
+
+    private mutating func copyList(_ element: FieldAllowlist, _ cursor: inout JSONCursor) throws {
+        put("[")
+        var isFirst = true
+        try cursor.array { cursor in
+            if !isFirst { put(",") }
+            isFirst = false
+            try copy(element, &cursor)
+        }
+        put("]")
+    }
+
+    /// Labels, annotations, and what drivers say of their devices.
+    private mutating func copyMap(_ shape: FieldAllowlist, _ cursor: inout JSONCursor) throws {
+        put("{")
+        var isFirst = true
+        try cursor.object { cursor, key in
+            let name = key.text
+            if case .annotations = shape, !AnnotationAllowlist.contain(name) { return try cursor.skip() }
+            put("\(isFirst ? "" : ",")\(quoted(alias(name, in: shape))):")
+            isFirst = false
+            switch shape {
+            case .attributes(let value): try copy(value, &cursor)
+            case .annotations: put(quoted(aliasedAnnotation(name, try cursor.text())))
+            default:
+                let text = try cursor.text()
+                put(quoted(aliases?.value(text, of: name) ?? text))
+            }
+        }
+        put("}")
+    }
+
+    private func alias(_ name: String, in shape: FieldAllowlist) -> String {
+        guard let aliases else { return name }
+        return switch shape {
+        case .labels: aliases.key(name)
+        case .attributes: aliases.attribute(name)
+        default: name
+        }
+    }
+
+    private func aliasedAnnotation(_ name: String, _ text: String) -> String {
+        let text = AnnotationAllowlist.value(text, of: name)
+        return aliases?.annotation(text, of: name) ?? text
+    }
+
+    private mutating func copyConditions(_ cursor: inout JSONCursor) throws {
+        put("[")
+        var isFirst = true
+        try cursor.array { cursor in
+            var ahead = cursor
+            let type = try ahead.map()["type"] ?? ""
+            guard Self.conditions.contains(type) || ExternalMaintenance.reads(condition: type) else {
+                return try cursor.skip()
+            }
+            if !isFirst { put(",") }
+            isFirst = false
+            try copyObject(Self.condition, knowing: nil, &cursor)
+        }
+        put("]")
+    }
+
+    private static let conditions: Set<String> = JobFailureRules.lastConditions.union([
+        "Ready", "PodResizePending", "DisruptionAllowed", "ReplicaFailure", EtcdVoteProblem.condition,
+    ])
+    private static let condition: [String: FieldAllowlist] = [
+        "type": .plain, "status": .plain, "reason": .plain, "lastTransitionTime": .plain,
+        "lastHeartbeatTime": .plain,
+    ]
+
+    private mutating func copyAsItIs(_ cursor: inout JSONCursor) throws {
+        cursor.skipSpace()
+        let start = cursor.offset
+        try cursor.skip()
+        var isInText = false
+        var isEscaped = false
+        for byte in cursor.bytes[start..<cursor.offset] where isInText || byte > 0x20 {
+            json.append(byte)
+            if byte == UInt8(ascii: "\""), !isEscaped { isInText.toggle() }
+            isEscaped = byte == UInt8(ascii: "\\") && !isEscaped
+        }
+    }
+}

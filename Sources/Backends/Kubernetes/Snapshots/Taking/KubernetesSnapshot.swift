@@ -1,0 +1,116 @@
+package import BackendAPI
+package import ClusterModel
+package import Foundation
+
+/// A cluster at one moment, as a file that any program can read which reads lists of Kubernetes objects.
+package struct KubernetesSnapshot: PortableSnapshot {
+    private var objects: SnapshotObjects
+    private let kinds: Set<String>
+    private let notes: Set<SnapshotWarning>
+    private let server: APIServerVersion?
+    private let emulated: Version?
+    /// By node; see ``Node/missingImages``.
+    private var missingImages: [String: [String]]
+    /// By node; see ``Cluster/serverBehaviours``. The pods are kept without their images.
+    private var servers: [String: Version]
+    /// By node; see ``Cluster/memberVersions``.
+    private var members: [String: Version]
+    package var evidence: PreUpgradeClusterFacts
+    package var namesReplacedAt: Instant?
+    package let cluster: Cluster
+
+    init(_ collector: consuming ObjectCollector) {
+        objects = collector.keptObjects ?? SnapshotObjects()
+        kinds = collector.kinds
+        notes = collector.notes
+        server = collector.server
+        emulated = collector.emulatedVersion
+        evidence = collector.evidence
+        namesReplacedAt = collector.namesReplacedAt
+        let cluster = collector.cluster()
+        self.cluster = cluster
+        servers = cluster.serverBehaviours
+        members = cluster.memberVersions
+        missingImages = cluster.nodes.reduce(into: [:]) { missing, node in
+            if !node.missingImages.isEmpty { missing[node.name] = node.missingImages.sorted() }
+        }
+    }
+
+    /// - Returns: also each word of a name with what stands for it.
+    package func anonymous() throws -> (snapshot: any PortableSnapshot, names: [(name: String, alias: String)]) {
+        let aliases = NameAnonymizer()
+        _ = try objects.renamed(aliases)
+        aliases.settle()
+        var snapshot = self
+        snapshot.objects = try objects.renamed(aliases)
+        snapshot.missingImages = missingImages.reduce(into: [:]) { missing, node in
+            missing[aliases.name(node.key)] = node.value.map(aliases.name)
+        }
+        snapshot.servers = servers.reduce(into: [:]) { $0[aliases.name($1.key)] = $1.value }
+        snapshot.members = members.reduce(into: [:]) { $0[aliases.name($1.key)] = $1.value }
+        snapshot.evidence = evidence.renamed(aliases)
+        return (snapshot, aliases.all.sorted { $0.key < $1.key }.map { (name: $0.key, alias: $0.value) })
+    }
+
+    /// A list of all objects, packed as gzip.
+    package func file(serverVersion version: Version?) throws -> Data {
+        var json = Array(heading(version).utf8)
+        let lists = kinds.sorted().map { "{\"kind\":\"\($0)List\",\"items\":[]}" }
+        json += Array((lists.joined(separator: ",\n") + (objects.json.isEmpty ? "" : ",\n")).utf8)
+        json += objects.json
+        json += Array("\n]}\n".utf8)
+        return Data(try Gzip.pack(json, level: 6))
+    }
+}
+
+// MARK: What is no object
+
+extension KubernetesSnapshot {
+    /// The members of the list before its items; `ObjectCollector` reads them.
+    private func heading(_ version: Version?) -> String {
+        var members = ["\"kind\":\"List\"", "\"apiVersion\":\"v1\""]
+        if let release = version ?? server?.release {
+            var fields = ["\"gitVersion\":\(quoted("\(release)"))"]
+            if version == nil, let emulated {
+                fields += ["\"emulationMajor\":\"\(emulated.major)\"", "\"emulationMinor\":\"\(emulated.minor)\""]
+            }
+            members.append("\"serverVersion\":{\(fields.joined(separator: ","))}")
+        }
+        if let namesReplacedAt { members.append("\"namesReplacedAt\":\"\(namesReplacedAt)\"") }
+        let used = evidence.deprecatedAPIs.map { "{\"name\":\(quoted($0.name)),\"removedIn\":\(quoted($0.removedIn))}" }
+        members.append("\"deprecatedAPIs\":[\(used.joined(separator: ","))]")
+        members.append("\"upgradeEvidence\":\(evidence.json)")
+        members.append("\"notListed\":[\(notListed.joined(separator: ","))]")
+        let images = missingImages.sorted { $0.key < $1.key }.map { node, images in
+            "\(quoted(node)):[\(images.map(quoted).joined(separator: ","))]"
+        }
+        if !images.isEmpty { members.append("\"missingImages\":{\(images.joined(separator: ","))}") }
+        for (key, versions) in [("apiServers", servers), ("etcdMembers", self.members)] where !versions.isEmpty {
+            let stated = versions.sorted { $0.key < $1.key }.map { "\(quoted($0.key)):\(quoted("\($0.value)"))" }
+            members.append("\(quoted(key)):{\(stated.joined(separator: ","))}")
+        }
+        return "{" + members.joined(separator: ",") + ",\"items\":[\n"
+    }
+
+    private var notListed: [String] {
+        notes.compactMap { note in
+            switch note {
+            case .notPermitted(let kind): "{\"kind\":\(quoted(kind)),\"reason\":\"Forbidden\"}"
+            case .notServed(let kind): "{\"kind\":\(quoted(kind)),\"reason\":\"NotFound\"}"
+            case .unknownNode, .ownerCycle, .duplicate, .foreignFile, .remark: nil
+            }
+        }.sorted()
+    }
+}
+
+extension SnapshotWarning {
+    /// Reads what stands in a taken snapshot for a kind that could not be listed.
+    init?(notListed fields: [String: String]) {
+        guard let kind = fields["kind"] else { return nil }
+        switch fields["reason"] {
+        case "Forbidden": self = .notPermitted(kind: kind)
+        case "NotFound": self = .notServed(kind: kind)
+        default: return nil
+        }
+    }
+}

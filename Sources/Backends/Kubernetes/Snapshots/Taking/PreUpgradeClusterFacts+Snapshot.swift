@@ -1,0 +1,78 @@
+import ClusterModel
+
+/// What a taken snapshot says in place of the command lines, images and ConfigMaps that it leaves out. What its objects show by
+/// themselves is not said twice.
+extension PreUpgradeClusterFacts {
+    var json: String {
+        let arguments = arguments.map { argument in
+            object([
+                ("component", argument.component), ("name", argument.name), ("value", argument.value),
+                ("node", argument.node), ("source", argument.source),
+            ])
+        }
+        let addOns = addOns.map {
+            object([("name", $0.name), ("release", $0.release?.description), ("shippedBy", $0.shippedBy)])
+        }
+        let reasons = object(SeparatelyFetchedData.allCases.map { ($0.rawValue, unreadParts[$0]) })
+        let unread = unreadParts.isEmpty ? "" : ",\"unread\":\(reasons)"
+        let uses = uses.filter { $0.key.contains(" ") }.sorted { $0.key < $1.key }
+            .map { "\(quoted($0.key)):\(list($0.value.sorted().map(quoted)))" }
+        return """
+            {"arguments":\(list(arguments)),"addOns":\(list(addOns)),"uses":{\(uses.joined(separator: ","))},\
+            "seenNodes":\(list(seenNodes.sorted().map(quoted))),"isOfKubeadm":\(isOfKubeadm)\(unread)}
+            """
+    }
+
+    private func list(_ elements: [String]) -> String { "[\(elements.joined(separator: ","))]" }
+
+    private func object(_ members: [(String, String?)]) -> String {
+        let told = members.compactMap { key, value in value.map { "\(quoted(key)):\(quoted($0))" } }
+        return "{\(told.joined(separator: ","))}"
+    }
+
+    init(json cursor: inout JSONCursor) throws {
+        self.init()
+        try cursor.object { cursor, key in
+            switch key {
+            case "arguments":
+                arguments = try cursor.list { try $0.map() }.map { fields in
+                    ComponentArgument(
+                        component: fields["component"] ?? "",
+                        name: fields["name"] ?? "",
+                        value: fields["value"] ?? "",
+                        node: fields["node"],
+                        source: fields["source"]
+                    )
+                }
+            case "addOns":
+                addOns = try cursor.list { try $0.map() }.map { fields in
+                    let release = fields["release"].flatMap { Version($0) }
+                    return RunningAddOn(name: fields["name"] ?? "", release: release, shippedBy: fields["shippedBy"])
+                }
+            case "unread":
+                let reasons = try cursor.map()
+                for part in SeparatelyFetchedData.allCases { unreadParts[part] = reasons[part.rawValue] }
+            case "uses": try cursor.object { uses[$1.text] = Set(try $0.strings()) }
+            case "seenNodes": seenNodes = Set(try cursor.strings())
+            case "isOfKubeadm": isOfKubeadm = try cursor.boolean()
+            default: try cursor.skip()
+            }
+        }
+    }
+
+    func renamed(_ aliases: NameAnonymizer) -> PreUpgradeClusterFacts {
+        /// Of `pod shop/db-0` the last word has names.
+        func rename(_ object: String) -> String {
+            let words = object.split(separator: " ").map(String.init)
+            let names = (words.last ?? "").split(separator: "/").map { aliases.name(String($0)) }
+            return (words.dropLast() + [names.joined(separator: "/")]).joined(separator: " ")
+        }
+        var other = self
+        for index in arguments.indices { other.arguments[index].node = arguments[index].node.map(aliases.name) }
+        other.uses = uses.mapValues { Set($0.map(rename)) }
+        other.seenNodes = Set(seenNodes.map(aliases.name))
+        // A reason names the server and the user.
+        other.unreadParts = unreadParts.mapValues { _ in "it could not be read when the snapshot was taken" }
+        return other
+    }
+}

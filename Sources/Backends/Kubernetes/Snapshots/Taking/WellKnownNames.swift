@@ -1,0 +1,69 @@
+import ClusterModel
+
+/// Names that mean something to Kubernetes or to a rule, and that every cluster may have: they stay as they are.
+enum WellKnownNames {
+    static func contain(_ name: String) -> Bool { all.contains(name) || name.hasPrefix("kubernetes.io/") }
+
+    private static let all: Set<String> = Set(
+        [
+            "default-scheduler", "kube-controller-manager", "kube-scheduler", "pods", "pods/binding", "pods/eviction",
+            "pods/*", "*/binding", "*/eviction", "rook-ceph-osd", "rook-ceph-mon",
+            "rook-ceph-crashcollector", "rook-ceph-exporter", "instance-manager", "hotplug-disk",
+            "0.0.0.0", "127.0.0.1", "nodes", "guard", "fargate", "virtual-kubelet", Volume.longhorn,
+            Workload.startFirst, EvictionRisk.schedulerOfGKE,
+        ] + InTreeVolumes.drivers
+    ).union(ExternalMaintenance.statedWords).union(StorageObjects.mountingDrivers)
+
+    /// Words that stay wherever they stand: `kube-system`, `kube-apiserver-NODE`, `etcd-NODE`, `openshift-…`, the service
+    /// `default/kubernetes`, domains of drivers, and what annotations answer.
+    static let words = WorkloadID.helpers.union([
+        "apiserver", "csi", "default", "etcd", "false", "kube", "kubernetes", "leader", "master", "openshift",
+        "primary", "scheduler", "system", "true",
+    ])
+
+    /// The part of the name that stays because a rule goes by it.
+    static func beginning(of name: String) -> Substring {
+        beginnings.first(where: name.hasPrefix).map { name.prefix($0.count) } ?? name.prefix(0)
+    }
+
+    private static let beginnings = [
+        "etcd-manager-main-", "etcd-server-", "rook-ceph-", "topology-location-",
+        PersistentVolumeClaim.firmwareBeginning,
+    ]
+
+    /// The end of a label's value that stays because a rule goes by it.
+    static func ending(of value: String, labelled key: String) -> String {
+        if key == VaultServer.label, VaultServer.programs[value] != nil { return value }
+        return key == StrimziDrainCleaner.label ? StrimziDrainCleaner.ending(of: value) : ""
+    }
+
+    /// Labels whose values Kubernetes defines.
+    static let keysOfPlainValues: Set<String> = [
+        "kubernetes.io/os", "kubernetes.io/arch", "beta.kubernetes.io/os", "beta.kubernetes.io/arch",
+        Node.windowsBuildLabel, "kubernetes.io/role", "apiserver.kubernetes.io/identity",
+        PodSecurityLevel.label,
+    ]
+}
+
+/// Words that stand for others and sort as they do, also among the words that stay.
+enum AliasGenerator {
+    /// - Parameter words: sorted.
+    static func aliases(of words: [String], width: Int) -> [String: String] {
+        var aliases: [String: String] = [:]
+        var place = 0
+        for (number, word) in words.enumerated() {
+            while place + 1 < landmarks.count, landmarks[place + 1].word <= word { place += 1 }
+            let digits = String(number + 1)
+            let zeros = String(repeating: "0", count: max(0, width - digits.count))
+            aliases[word] = "\(landmarks[place].next)\(zeros)\(digits)"
+        }
+        return aliases
+    }
+
+    /// Words that stay, sorted, and how the alias of a word begins that comes after one and before the next.
+    private static let landmarks: [(word: String, next: String)] = [
+        ("", "aa"), ("apiserver", "b"), ("csi", "ct"), ("default", "df"), ("etcd", "eu"), ("false", "g"),
+        ("kube", "kubec"), ("kubernetes", "l"), ("leader", "m"), ("master", "n"), ("openshift", "p"), ("primary", "q"),
+        ("rook", "s"), ("system", "t"), ("true", "u"),
+    ]
+}

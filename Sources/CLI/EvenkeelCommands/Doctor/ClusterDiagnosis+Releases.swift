@@ -1,0 +1,143 @@
+import BackendAPI
+import ClusterModel
+import KubernetesReleases
+import Planning
+
+/// What has to change before the cluster can be upgraded.
+extension ClusterDiagnosis {
+    /// How ready a cluster is for a release of Kubernetes.
+    struct ReleaseReadiness: Encodable, Hashable {
+        /// As `1.36`.
+        var version: String
+        /// How many things have to change first.
+        var missing: Int
+        /// False if a check could not be made, so that more may be missing.
+        var fullyChecked: Bool
+    }
+
+    /// How many minors ahead it looks.
+    private static let horizon = 2
+
+    /// What is an obstacle to `plan upgrade` for the next minor is broken here, unless it is waived. The rest is a warning.
+    ///
+    /// - Parameters:
+    ///   - report: its deprecated APIs have findings of their own, and count as missing here.
+    ///   - waivers: those that hold now.
+    mutating func lookAtNextReleases(_ cluster: Cluster, _ report: HealthReport, waivers: [Waiver]) {
+        guard system == "Kubernetes", let server = cluster.presentVersion, server.major == 1 else { return }
+        let servers = cluster.controlPlane.servers.keys.sorted()
+        let check = ReleaseCheck(cluster, servers: Set(servers))
+        let addOns = AddOnCheck(cluster, isManaged: servers.isEmpty)
+        let isAllRead =
+            report.unseen.isEmpty && cluster.missedChecks.isEmpty && cluster.evidence.unreadParts.isEmpty
+            && cluster.evidence.unreadNodes.isEmpty
+        for minor in (server.minor + 1)...(server.minor + Self.horizon) {
+            let isNext = minor == server.minor + 1
+            var missing = report.deprecated.count { Version($0.removedIn)?.minor == minor }
+            if isNext, EmulationFlags(in: cluster) != nil { missing += 1 }
+            // Concerns of objects keep the API servers back.
+            var found = check.concernsOfObjects(from: minor - 1, kubelets: minor - 1, to: minor)
+                .map { UpgradeIssueWithNodes(concern: $0, nodes: servers) }
+            for node in cluster.nodes where !node.isVirtual {
+                found += check.concerns(of: node, from: minor - 1, to: minor).map {
+                    UpgradeIssueWithNodes(concern: $0, nodes: [node.name])
+                }
+            }
+            let oldAddOns = addOns.tooOld(for: minor)
+            missing += oldAddOns.count
+            for old in oldAddOns where !findings.contains(where: { $0.message == old.message }) {
+                add("next-release", .warning, "1.\(minor)", old.message, old.fix)
+            }
+            let byFact = Dictionary(grouping: found.filter { $0.concern.weight != .informs }, by: \.concern.fact)
+            missing += byFact.count
+            let entries = byFact.values.map { same in
+                Self.entry(
+                    for: same,
+                    check,
+                    minor: minor,
+                    isObstacle: isNext && same.contains { $0.stops(despite: waivers) }
+                )
+            }
+            for entry in entries.sorted(by: { $0.message < $1.message }) {
+                add(entry.check, entry.severity, entry.subject, entry.message, entry.fix)
+            }
+            let beyondTable = ReleaseTable.kubernetes.missedCheck(for: minor)
+            let missed = addOns.missedChecks(for: minor) + [beyondTable].compactMap(\.self)
+            if isNext { for check in missed { add(check) } }
+            let isFullyChecked = isAllRead && missed.isEmpty
+            nextReleases.append(ReleaseReadiness(version: "1.\(minor)", missing: missing, fullyChecked: isFullyChecked))
+        }
+        notes.append(addOns.summary)
+        notes.append(readiness)
+    }
+
+    /// A concern, and the nodes that it would keep out of a plan.
+    private struct UpgradeIssueWithNodes {
+        var concern: UpgradeIssue
+        var nodes: [String]
+
+        func stops(despite waivers: [Waiver]) -> Bool {
+            let waived = Set(waivers.filter { $0.rule == Finding.Rule(concern.fact) }.map(\.subject))
+            return concern.weight == .stops && !waived.contains(concern.fact.subject) && !waived.isSuperset(of: nodes)
+        }
+    }
+
+    /// - Parameter same: concerns of one fact, at least one.
+    private static func entry(
+        for same: [UpgradeIssueWithNodes],
+        _ check: ReleaseCheck,
+        minor: Int,
+        isObstacle: Bool
+    ) -> Entry {
+        let fact = same[0].concern.fact
+        let concerns =
+            fact.isOfAllMembers
+            ? [check.concern(fact, ofMembers: same.flatMap(\.nodes))]
+            : Set(same.map(\.concern)).sorted { $0.message < $1.message }
+        var message = concerns[0].message
+        if concerns.count > 1 { message += " (and \((concerns.count - 1).counted("other")) like it)" }
+        if isObstacle {
+            message +=
+                "; `plan upgrade` needs the fix, or a waiver of \(Finding.Rule(fact).rawValue) for \(fact.subject)"
+        }
+        return Entry(
+            check: "next-release",
+            severity: isObstacle ? .broken : .warning,
+            subject: "1.\(minor)",
+            message: message,
+            fix: "\(concerns[0].fix)"
+        )
+    }
+
+    /// The flag belongs to an open trial. After any other upgrade it keeps the cluster at the old minor unnoticed.
+    mutating func lookAtEmulation(_ cluster: Cluster) {
+        guard let flags = EmulationFlags(in: cluster) else { return }
+        guard let emulated = cluster.emulatedVersion else {
+            let message = "\(flags.summary): after the next upgrade it would still behave as \(flags.version)"
+            return add("emulated-version", .warning, "", message, EmulationFlags.removal)
+        }
+        let newer = cluster.nodes.filter { !$0.isVirtual && $0.kubeletVersion?.isOfLaterMinor(than: emulated) == true }
+        let skew =
+            newer.isEmpty ? "" : ", and the kubelet is newer than that on \(newer.map(\.name).joined(separator: ", "))"
+        add(
+            "emulated-version",
+            newer.isEmpty ? .warning : .broken,
+            "",
+            "\(flags.summary): it behaves as \(emulated)\(skew)",
+            "if a trial is open, end it with `evenkeel run --finish-upgrade` or `evenkeel run --rollback`; otherwise "
+                + EmulationFlags.removal
+        )
+    }
+
+    /// As `ready for 1.36; 2 things have to change before 1.37`.
+    private var readiness: String {
+        nextReleases.map { release in
+            guard release.missing == 0 else {
+                let verb = release.missing == 1 ? "has" : "have"
+                return "\(Self.count(release.missing, "thing")) \(verb) to change before \(release.version)"
+            }
+            return release.fullyChecked ? "ready for \(release.version)" : "not fully checked for \(release.version)"
+        }
+        .joined(separator: "; ")
+    }
+}

@@ -1,0 +1,303 @@
+import BackendAPI
+import ClusterModel
+import Planning
+
+/// What is wrong with a cluster, the worst first.
+struct ClusterDiagnosis: Encodable {
+    typealias Severity = HealthProblem.Severity
+
+    struct Entry: Encodable, Hashable {
+        var check: String
+        var severity: Severity
+        var subject: String
+        var message: String
+        var fix: String
+    }
+
+    var apiVersion = "evenkeel/v1"
+    var kind = "Diagnosis"
+    /// The orchestrator.
+    var system: String
+    var version: String?
+    var nodes: Int
+    var pods: Int
+    var checksPassed: Int
+    /// What was looked at beside the API, a line each.
+    var notes: [String] = []
+    /// The next releases of Kubernetes; empty for another orchestrator.
+    var nextReleases: [ReleaseReadiness] = []
+    private(set) var findings: [Entry] = []
+    /// What the readers call things.
+    private let terms: OrchestratorWording
+
+    private enum CodingKeys: CodingKey {
+        case apiVersion, kind, system, version, nodes, pods, checksPassed, notes, nextReleases, findings
+    }
+
+    /// - Parameters:
+    ///   - system: the orchestrator's name.
+    ///   - waivers: those of the settings. An obstacle to the next upgrade that they accept is only a warning.
+    init(
+        of cluster: Cluster,
+        in system: String = "Kubernetes",
+        _ report: HealthReport,
+        waivers: [Waiver] = [],
+        at now: Instant
+    ) {
+        (self.system, terms) = (system, cluster.terms)
+        version = cluster.serverVersion.map { "\($0)" }
+        nodes = cluster.nodes.count
+        pods = cluster.pods.count
+        checksPassed = report.checks.count(where: \.isPassed)
+        lookAtServer(report)
+        lookAtCertificates(report, now)
+        lookAtAPIs(report, cluster.serverVersion)
+        lookAtVersions(cluster)
+        lookAtEmulation(cluster)
+        lookAtNextReleases(cluster, report, waivers: waivers.filter { now < $0.expires })
+        lookAtNodes(report)
+        lookAtOffMarks(cluster)
+        lookAtCordons(cluster)
+        lookAtPods(report)
+        for trouble in report.troubles {
+            add(trouble.check, trouble.severity, trouble.subject, trouble.message, trouble.fix)
+        }
+        lookAtBudgets(cluster, now)
+        for text in report.unseen {
+            add("not-looked-at", .warning, "", text, "try again when the user has the right, and the server answers")
+        }
+        for missed in cluster.missedChecks + cluster.evidence.missedChecks { add(missed) }
+        sort()
+    }
+
+    /// The worst first, each severity in the order of the looks.
+    mutating func sort() {
+        findings = findings.enumerated().sorted { ($0.element.severity, $0.offset) < ($1.element.severity, $1.offset) }
+            .map(\.element)
+    }
+
+    mutating func add(
+        _ check: String,
+        _ severity: Severity,
+        _ subject: String,
+        _ message: String,
+        _ fix: String
+    ) {
+        findings.append(Entry(check: check, severity: severity, subject: subject, message: message, fix: fix))
+    }
+
+    mutating func add(_ missed: CheckSkippedForMissingData) {
+        add("not-looked-at", .warning, "", "\(missed.message)", "\(missed.fix)")
+    }
+
+    private mutating func lookAtServer(_ report: HealthReport) {
+        if let bytes = report.databaseBytes, bytes > 3 << 29 {
+            add(
+                "etcd-size",
+                bytes > 2_040_109_465 ? .broken : .warning,
+                "etcd",
+                "the API server's etcd database has \(Self.size(UInt64(bytes))); at its quota, 2 GiB unless set "
+                    + "otherwise, etcd stops writing",
+                "compact it, and defragment one member after the other, the leader last: etcdctl defrag"
+            )
+        }
+        for check in report.checks where !check.isPassed {
+            let fix =
+                check.name.hasPrefix("etcd")
+                ? "look at etcd's members, disk and database size before anything else"
+                : "look into the API server's log for \(check.name)"
+            add("health-check", .broken, check.name, "the API server's own check \(check.name) fails", fix)
+        }
+        guard let skew = report.clockSkew, abs(skew.components.seconds) > 5 else { return }
+        let seconds = abs(skew.components.seconds)
+        let side = skew > .zero ? "ahead of" : "behind"
+        add(
+            "clock",
+            seconds > 30 ? .broken : .warning,
+            "API server",
+            "its clock is \(seconds) s \(side) this machine's: leases and certificates are judged by clocks",
+            "synchronise both with NTP"
+        )
+    }
+
+    private mutating func lookAtCertificates(_ report: HealthReport, _ now: Instant) {
+        let certificates = [
+            (
+                "the API server's certificate", report.serverCertificateEnds,
+                "renew it, as `kubeadm certs renew apiserver` does"
+            ),
+            ("your client certificate", report.clientCertificateEnds, "renew it, and copy the new kubeconfig"),
+        ]
+        for (name, end, fix) in certificates {
+            guard let end else { continue }
+            let days = end.since(now).components.seconds / 86_400
+            if days >= 30 { continue }
+            add(
+                "certificate",
+                days < 3 ? .broken : .warning,
+                name,
+                "ends at \(end), in \(Self.count(days, "day"))",
+                fix
+            )
+        }
+    }
+
+    private mutating func lookAtAPIs(_ report: HealthReport, _ version: Version?) {
+        // One without a date, such as v1 Endpoints, has users in every cluster: Kubernetes' own controllers.
+        for api in report.deprecated {
+            guard let removal = Version(api.removedIn) else { continue }
+            let next = version.map { Version(major: $0.major, minor: $0.minor + 1) }
+            let isNext = next.map { removal <= $0 } ?? false
+            add(
+                "deprecated-api",
+                isNext ? .broken : .warning,
+                api.name,
+                "somebody uses \(api.name), gone in \(api.removedIn)",
+                "find the client in the audit log (annotation k8s.io/deprecated), and move it to the newer version"
+            )
+        }
+    }
+
+    private mutating func lookAtVersions(_ cluster: Cluster) {
+        guard let server = cluster.serverVersion else { return }
+        let allowed = cluster.upgradeWay.allowedLag(ofServer: server.minor)
+        for node in cluster.nodes where !node.isVirtual {
+            guard let kubelet = node.kubeletVersion, let behind = server.minorsAhead(of: kubelet) else { continue }
+            if behind < 0 {
+                let message = "its kubelet \(kubelet) is newer than the API server \(server)"
+                add("version-skew", .broken, node.name, message, "upgrade the control plane first, or the kubelet back")
+            } else if behind > allowed {
+                let message =
+                    "its kubelet \(kubelet) is \(behind) minors behind the API server \(server) (\(allowed) may be)"
+                add(
+                    "version-skew",
+                    .broken,
+                    node.name,
+                    message,
+                    "upgrade the node before the control plane is upgraded further"
+                )
+            }
+        }
+    }
+
+    /// What speaks for a node.
+    private var agent: String { system == "Kubernetes" ? "kubelet" : "engine" }
+
+    private mutating func lookAtNodes(_ report: HealthReport) {
+        for condition in report.conditions {
+            let isReady = condition.type == "Ready"
+            let text = condition.message.isEmpty ? "" : ": \(condition.message)"
+            add(
+                isReady ? "node-not-ready" : "node-pressure",
+                isReady ? .broken : .warning,
+                condition.node,
+                "\(condition.type) is \(condition.status)\(text)",
+                isReady
+                    ? "look at the machine and at its \(agent), or replace the machine"
+                    : "free what it runs short of before pods move there"
+            )
+        }
+    }
+
+    /// Whoever took the machine for off may have been stopped before the taint was removed.
+    private mutating func lookAtOffMarks(_ cluster: Cluster) {
+        for node in cluster.nodes where node.ready && node.isMarkedOff {
+            add(
+                "out-of-service-taint",
+                .broken,
+                node.name,
+                "it is Ready, but its taint \(Taint.outOfServiceKey) keeps ordinary pods away",
+                "`evenkeel uncordon \(node.name)` removes a taint that your own drain left; for any other: "
+                    + "`kubectl taint node \(node.name) \(Taint.outOfServiceKey)-`"
+            )
+        }
+    }
+
+    /// One that somebody has forgotten keeps new pods away for good.
+    private mutating func lookAtCordons(_ cluster: Cluster) {
+        for node in cluster.nodes where node.unschedulable {
+            let owner = node.cordonOwner
+            add(
+                "cordoned-node",
+                .warning,
+                node.name,
+                "it is cordoned by \(owner ?? "somebody who left no name"): no new pod starts there",
+                "if that is over: `evenkeel uncordon \(node.name) --owner \(ShellQuoting.quoted(owner ?? "nobody"))`"
+            )
+        }
+    }
+
+    private mutating func lookAtPods(_ report: HealthReport) {
+        for trouble in report.pods {
+            let text = trouble.message.isEmpty ? "" : ": \(trouble.message)"
+            switch trouble.kind {
+            case .pending:
+                let fix = "give it room, or remove it: what waits now competes with the pods that a drain moves"
+                add("pending-pod", .warning, "\(trouble.pod)", "it waits for a place\(text)", fix)
+            case .crashLooping(let container, let restarts):
+                let message = "container \(container) has crashed \(restarts) times\(text)"
+                add("crash-loop", .warning, "\(trouble.pod)", message, "mend it first: a budget counts it as lost")
+            case .waiting(let container, let reason):
+                let message = "container \(container) waits: \(reason)\(text)"
+                add(
+                    "waiting-container",
+                    .warning,
+                    "\(trouble.pod)",
+                    message,
+                    "see that its image and its settings are there"
+                )
+            case .unready:
+                let fix = "mend it first: a budget counts it as lost"
+                add("unhealthy-pod", .warning, "\(trouble.pod)", "it runs and is not healthy\(text)", fix)
+            }
+        }
+    }
+
+    /// Budgets are judged as the planner judges them; and where it finds no node that could leave, each of its reasons counts.
+    private mutating func lookAtBudgets(_ cluster: Cluster, _ now: Instant) {
+        let rules: [Finding.Rule] = [.impossibleBudget, .twoBudgets, .uncountedBudget, .unhealthyPods, .emptyBudget]
+        let planner = Planner(
+            cluster: cluster,
+            policy: MaintenancePolicy(maxOut: .count(1)),
+            campaign: PlanRequest(purpose: .service),
+            createdAt: now
+        )
+        let plan = planner.plan()
+        var seen: Set<String> = []
+        for finding in plan.findings
+        where rules.contains(finding.rule) || plan.waves.isEmpty && finding.blocksNode {
+            let subject = finding.budget.map { "\($0)" } ?? finding.pod.map { "\($0)" } ?? finding.node ?? ""
+            // The tasks of one service mostly stay for one reason.
+            let cause = rules.contains(finding.rule) ? subject : finding.workload.map { "\($0)" } ?? finding.fix
+            guard seen.insert("\(finding.rule.rawValue) \(cause)").inserted else { continue }
+            // A cluster may serve well whose nodes cannot leave.
+            let isBroken = rules.contains(finding.rule) && finding.severity == .obstacle
+            add(finding.rule.rawValue, isBroken ? .broken : .warning, subject, finding.message, finding.fix)
+        }
+    }
+
+    static func count(_ number: some BinaryInteger, _ word: String) -> String {
+        "\(number) \(word)\(number == 1 ? "" : "s")"
+    }
+
+    var text: String {
+        let counts = Severity.allCases.map { severity in findings.count { $0.severity == severity } }
+        let server = version.map { "\(system) \($0)" } ?? system
+        let checks = checksPassed > 0 ? "; \(checksPassed) of the API server's own checks pass" : ""
+        let head = "\(server), \(Self.count(nodes, "node")), \(Self.count(pods, terms.pod))\(checks)"
+        let lines = findings.map { entry in
+            let subject = entry.subject.isEmpty ? "" : "\(entry.subject): "
+            return "  \(entry.severity.rawValue.uppercased())  \(subject)\(entry.message) [\(entry.check)]\n"
+                + "          fix: \(entry.fix)"
+        }
+        let verdict =
+            findings.isEmpty
+            ? "Nothing is wrong."
+            : "\(counts[0]) broken, \(Self.count(counts[1], "warning")), \(Self.count(counts[2], "note"))."
+        return ([head] + notes + lines + [verdict]).joined(separator: "\n")
+    }
+}
+
+extension Finding {
+    fileprivate var blocksNode: Bool { severity == .obstacle && node != nil }
+}

@@ -1,0 +1,55 @@
+import ClusterModel
+import Execution
+import NodeAccess
+
+/// What the machines behind the nodes say, looked at over SSH.
+struct MachineHealthReport: Sendable {
+    var facts: [String: NodeFacts]
+    /// By the control-plane node that the member runs on.
+    var etcd: [String: EtcdStatusReport]
+    /// What matters only when the machines get another version of Kubernetes.
+    private(set) var evidence = PreUpgradeNodeConfigs()
+    /// What could not be looked at, and why.
+    var unseen: [String]
+
+    init(facts: [String: NodeFacts] = [:], etcd: [String: EtcdStatusReport] = [:], unseen: [String] = []) {
+        self.facts = facts
+        self.etcd = etcd
+        self.unseen = unseen
+    }
+
+    /// Asks every node for its facts, and some of them for their etcd.
+    static func read(_ fleet: ParallelNodeRunner, of cluster: Cluster) async throws -> MachineHealthReport {
+        let members = cluster.store == Cluster.etcd ? Set(cluster.controlPlane.members.keys) : []
+        let etcdNodes = members.union(cluster.possibleEtcdMembers)
+        var report = MachineHealthReport()
+        let answers = await fleet.each { shell, target in
+            let facts = try await shell.facts(of: target, timeout: fleet.timeout)
+            let files = try await shell.componentFiles(of: target, timeout: fleet.timeout)
+            guard etcdNodes.contains(target.node) else { return (facts, files, EtcdQueryResult.none) }
+            return (facts, files, try await EtcdGateway.ask(target, over: shell, timeout: fleet.timeout))
+        }
+        try Task.checkCancellation()
+        for (target, outcome) in answers {
+            switch outcome {
+            case .failure(let error):
+                report.unseen.append("\(target.node) over SSH: \(error)")
+                report.evidence.add(error, of: target.node)
+            case .success((let facts, let files, let etcd)):
+                report.facts[target.node] = facts
+                report.evidence.add(files, of: target.node)
+                switch etcd {
+                case .none: break
+                case .report(let etcd): report.etcd[target.node] = etcd
+                case .failed(let why), .down(let why): report.unseen.append("etcd on \(target.node): \(why)")
+                }
+            }
+        }
+        if report.etcd.isEmpty, !members.isEmpty, report.unseen.isEmpty {
+            report.unseen.append(
+                "etcd: none listens on the control-plane nodes: look at an external one by its own means"
+            )
+        }
+        return report
+    }
+}

@@ -1,0 +1,153 @@
+import BackendAPI
+import ClusterModel
+import Config
+import Execution
+import Planning
+import Reporting
+import Rollout
+import Storage
+import Support
+
+/// Empties one node by hand, outside any campaign.
+struct ManualDrain: Sendable {
+    /// What a drain came to.
+    enum Outcome: Sendable {
+        case drained(DrainResult)
+        /// Nothing was done.
+        case blocked(DrainForecast)
+    }
+
+    private let node: String
+    private let policy: MaintenancePolicy
+    private let timeouts: TimeoutSettings
+    private let limit: Duration
+
+    /// - Parameter limit: how long the pods may take; nil for what the settings say.
+    init(of node: String, _ policy: MaintenancePolicy, _ timeouts: TimeoutSettings, limit: Duration?) {
+        (self.node, self.policy, self.timeouts) = (node, policy, timeouts)
+        self.limit = limit ?? timeouts.drain
+    }
+
+    /// What would happen, pod by pod.
+    func forecast(on cluster: Cluster) throws -> DrainForecast {
+        DrainForecast(try plan(on: cluster), for: node, in: cluster)
+    }
+
+    private func plan(on cluster: Cluster) throws -> Plan {
+        try NodeNameValidator.check(node, given: "drain", in: cluster)
+        let campaign = PlanRequest(purpose: .replace(node: node, with: nil), awaitsUncordon: true)
+        var estimates = DurationEstimates()
+        estimates.drainLimit = max(estimates.drainLimit, limit.seconds)
+        let planner = Planner(
+            cluster: cluster.uncordoning(node),
+            policy: policy,
+            campaign: campaign,
+            createdAt: MonotonicWallClock().now,
+            estimates: estimates
+        )
+        return planner.plan()
+    }
+
+    /// - Parameter state: the folder that it is recorded in; nil for the cluster's own.
+    /// - Throws: ``Terminal/CommandFailure`` with its exit code where the drain was given up.
+    func run(
+        on backend: any ClusterBackend,
+        _ settings: Settings,
+        state: String?,
+        _ verbosity: Verbosity
+    ) async throws -> Outcome {
+        let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
+        let cluster = try await patience.during("reading the cluster") { try await backend.snapshot() }
+        let plan = try plan(on: cluster)
+        if plan.obstacles.contains(where: { !$0.rule.mayPass }) {
+            return .blocked(DrainForecast(plan, for: node, in: cluster))
+        }
+        let name = await ClusterName(of: backend, settings)
+        let journal = try SQLiteJournal.open(drains: state, of: name)
+        let record = try RunRecord(
+            drainOf: node,
+            plan,
+            cluster: name.name,
+            by: CurrentUser.name,
+            process: CurrentUser.process,
+            at: MonotonicWallClock().now
+        )
+        try await carryOut(plan, as: record, on: backend, in: cluster, journal, settings, verbosity)
+        let events = try await journal.events(of: record.id)
+        return .drained(DrainResult(node, events, since: record.startedAt, in: cluster.terms))
+    }
+
+    private func carryOut(
+        _ plan: Plan,
+        as record: RunRecord,
+        on backend: any ClusterBackend,
+        in cluster: Cluster,
+        _ journal: SQLiteJournal,
+        _ settings: Settings,
+        _ verbosity: Verbosity
+    ) async throws {
+        let wasCordoned = cluster.node(node)?.unschedulable == true
+        let progress = RunProgressDisplay.ofTerminal(verbosity)
+        let drain = NodeDrain(node, plan, as: record, limit: limit, podLimit: timeouts.pod)
+        let notices = MaintenanceEventPublisher(
+            of: record.id,
+            by: backend.announcer,
+            showsSigns: settings.kubernetes.nodeConditions,
+            time: MonotonicWallClock()
+        )
+        let run = drain.run(
+            on: backend,
+            journal: journal,
+            time: MonotonicWallClock(),
+            wasCordoned: wasCordoned,
+            report: { news in
+                notices.tell(news)
+                if !news.isOfNoUse { progress.tell(news) }
+            }
+        )
+        let ending = try await progress.during {
+            try await notices.during { try await RunSignalHandler.run(run, SuggestedCommands()) { progress.note($0) } }
+        }
+        guard case .halted(let reason) = ending.conclusion else { return }
+        // Why pods that were told to end are still there.
+        let why = ([reason] + (try await backend.delays(on: node))).joined(separator: "; ")
+        throw CommandError(
+            "gave up safely: \(why); \(await left(run, wasCordoned))",
+            code: ending.isInterrupted ? .interrupted : .halted
+        )
+    }
+
+    private func left(_ run: RunExecutor, _ wasCordoned: Bool) async -> String {
+        if wasCordoned { return "\(node) is cordoned, as it was before" }
+        let isCordoned = await run.cordonedNodes.contains(node)
+        return isCordoned
+            ? "\(node) is still cordoned: uncordon it with `evenkeel uncordon \(node)`" : "\(node) is uncordoned"
+    }
+}
+
+extension SQLiteJournal {
+    /// The record of drains by hand.
+    ///
+    /// - Parameter state: the folder that was named for it.
+    static func open(drains state: String?, of cluster: ClusterName) throws -> SQLiteJournal {
+        let file = try StateFolder.drains(state: state, cluster: cluster)
+        let journal = try SQLiteJournal.open(path: file)
+        try StateFolder.claim(file, for: cluster.identity)
+        return journal
+    }
+}
+
+extension RunUpdate {
+    /// Says of a campaign what a drain does not have.
+    fileprivate var isOfNoUse: Bool {
+        switch self {
+        case .event(.verified, _), .event(.retired, _), .event(.waveFinished, _), .event(.finished, _): true
+        default: false
+        }
+    }
+}
+
+extension Finding.Rule {
+    /// Whether waiting may remove the obstacle.
+    fileprivate var mayPass: Bool { [.spentBudget, .unhealthyPods, .uncountedBudget].contains(self) }
+}

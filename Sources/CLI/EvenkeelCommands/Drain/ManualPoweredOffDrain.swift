@@ -1,0 +1,111 @@
+import BackendAPI
+import ClusterModel
+import Config
+import Execution
+import NodeAccess
+import Storage
+import Support
+import Synchronization
+import UnixSignals
+
+/// Empties a node by hand whose machine is off.
+struct ManualPoweredOffDrain: Sendable {
+    private let node: String
+    private let claim: PowerOffProof
+    private let deletesNode: Bool
+    private let access: SSHAccessResolver
+
+    private static let purpose = "drain"
+
+    /// - Parameters:
+    ///   - claim: how it is proven that the machine is off.
+    ///   - deletesNode: the Node object is deleted in the end.
+    init(of node: String, _ claim: PowerOffProof, deletesNode: Bool, _ access: SSHAccessResolver) {
+        (self.node, self.claim, self.deletesNode, self.access) = (node, claim, deletesNode, access)
+    }
+
+    /// What would happen, in words.
+    func forecast(on backend: any ClusterBackend) async throws -> String {
+        let (dead, proof, site) = try await prepare(on: backend)
+        let pods = try await site.remains(on: dead.name).pods.map { "\($0.id)" }
+        let words = deletesNode ? "removed, and its Node object deleted" : "removed"
+        let text =
+            "\(dead.name) is off (\(proof)): \(pods.count.counted("pod")) would be \(words): \(pods.joined(separator: ", "))"
+        return [site.forecast, text].compactMap(\.self).joined(separator: "\n")
+    }
+
+    /// - Parameters:
+    ///   - state: the folder that it is recorded in; nil for the cluster's own.
+    ///   - limit: how long it may take.
+    /// - Throws: ``Terminal/CommandFailure`` with its exit code where the drain was given up.
+    func run(
+        on backend: any ClusterBackend,
+        _ settings: Settings,
+        state: String?,
+        limit: Duration
+    ) async throws -> PoweredOffNodeDrainResult {
+        let (dead, proof, site) = try await prepare(on: backend)
+        let name = await ClusterName(of: backend, settings)
+        let drain = try PoweredOffNodeDrain(
+            dead,
+            on: backend,
+            site,
+            proof: proof,
+            deletesNode: deletesNode,
+            journal: try SQLiteJournal.open(drains: state, of: name),
+            cluster: name.name,
+            by: CurrentUser.name,
+            process: CurrentUser.process,
+            time: MonotonicWallClock()
+        )
+        return try await backend.withLock(for: Self.purpose) { try await finish(drain, on: backend, limit) }
+    }
+
+    /// - Throws: what stands against emptying the node; nothing has changed then.
+    private func prepare(
+        on backend: any ClusterBackend
+    ) async throws -> (dead: Node, proof: String, site: PoweredOffNodeCleaner) {
+        let cluster = try await backend.snapshot()
+        let dead = try NodeNameValidator.check(node, given: "drain", in: cluster)
+        let proof = try await claim.prove(dead, access)
+        let site = try await PoweredOffNodeCleaner(
+            dead,
+            proof: proof,
+            deletesNode: deletesNode,
+            removesEtcdMember: claim.removesEtcdMember ?? deletesNode,
+            in: cluster,
+            on: backend,
+            access
+        )
+        return (dead, proof, site)
+    }
+
+    /// Keeps the lease while the node empties, and gives up after some time or at a signal.
+    private func finish(
+        _ drain: PoweredOffNodeDrain,
+        on backend: any ClusterBackend,
+        _ limit: Duration
+    ) async throws -> PoweredOffNodeDrainResult {
+        let isInterrupted = Mutex(false)
+        let signals = await UnixSignalsSequence(trapping: endingSignals)
+        async let _: Void = { for await _ in signals { isInterrupted.withLock { $0 = true } } }()
+        let end = MonotonicWallClock().now + limit
+        do {
+            return try await drain.run {
+                let holder = ClusterLock.holder(for: Self.purpose)
+                if case .heldBy(let other, _) = try await backend.acquireLease(holder: holder, duration: .seconds(30)) {
+                    throw CommandError("the cluster was taken over by \(other): check \(node)'s taints yourself")
+                }
+                return MonotonicWallClock().now < end && !isInterrupted.withLock { $0 }
+            } note: {
+                Console.note($0)
+            }
+        } catch let stop as PoweredOffNodeDrainError {
+            let isInterrupted = isInterrupted.withLock { $0 }
+            throw CommandError(
+                "\(isInterrupted ? "interrupted" : "gave up safely after \(DurationFormatter.text(limit))"): \(stop)",
+                code: isInterrupted ? .interrupted : .halted
+            )
+        }
+    }
+}

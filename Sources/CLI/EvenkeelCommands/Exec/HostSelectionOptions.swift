@@ -1,0 +1,81 @@
+import ArgumentParser
+import BackendAPI
+import ClusterModel
+import Config
+import Execution
+import NIOPosix
+import NodeAccess
+import Support
+
+/// On which machines, and how they are reached.
+struct HostSelectionOptions: ParsableArguments {
+    @Option(
+        help: "A file with one address a line, in place of the cluster's nodes; - for standard input.",
+        completion: .file()
+    )
+    var hostsFile: String?
+
+    @Option(help: "Only the cluster's nodes with these labels, as for kubectl.")
+    var selector: String?
+
+    @Option(help: "How many machines at once.")
+    var parallel = 64
+
+    @Option(help: "The timeout on each machine, for example 90s or 5m.")
+    var timeout = "5m"
+
+    func validate() throws {
+        if hostsFile != nil, selector != nil {
+            throw ValidationError(
+                "--hosts-file and --selector cannot be used together: a file's machines have no labels"
+            )
+        }
+    }
+
+    func fleet(_ site: ClusterOptions) async throws -> ParallelNodeRunner {
+        guard (1...10_000).contains(parallel) else {
+            throw CommandError("--parallel \(parallel): is out of range: 1 to 10000", code: .usage)
+        }
+        guard let limit = DurationText.parse(timeout), limit > .zero else {
+            throw CommandError(
+                "--timeout \(timeout): is not a duration: write it as 90s or 5m, up to 8760h",
+                code: .usage
+            )
+        }
+        let settings = try site.settings()
+        var access = try SSHAccessResolver(settings, site)
+        let targets = try await nodes(site, settings, &access)
+        guard !targets.isEmpty else { throw CommandError("no machine is selected: nothing to do") }
+        var options = try await access.options()
+        options.loginsAtOnce = parallel
+        return ParallelNodeRunner(
+            targets,
+            options,
+            timeout: limit,
+            time: MonotonicWallClock(),
+            on: MultiThreadedEventLoopGroup.singleton
+        )
+    }
+
+    // MARK: Machines
+
+    private func nodes(
+        _ site: ClusterOptions,
+        _ settings: Settings,
+        _ access: inout SSHAccessResolver
+    ) async throws -> [NodeSSHTarget] {
+        if let hostsFile { return try HostListFile.read(hostsFile).map { access.target($0) } }
+        var wanted = LabelSelector()
+        if let selector {
+            guard let parsed = LabelSelector(text: selector) else {
+                let fix = "is not a label selector: write it as pool=gpu,!spot"
+                throw CommandError("--selector \(selector): \(fix)", code: .usage)
+            }
+            wanted = parsed
+        }
+        let cluster = try await site.withBackend(settings, access: access) { try await $0.snapshot() }
+        return cluster.nodes.filter { wanted.matches($0.labels) }.map { node in
+            access.target(node.name, labels: node.labels, address: node.address)
+        }
+    }
+}

@@ -1,0 +1,141 @@
+import BackendAPI
+import Config
+import Execution
+import Planning
+import RemoteAgent
+import Rollout
+import Storage
+import Support
+import Synchronization
+
+/// The settings file, the state folder and the cluster of a real site.
+final class LiveScheduledMaintenanceContext: ScheduledMaintenanceContext {
+    private struct State {
+        /// The settings as they could be read last. Their hooks hear of a file that cannot be read any more.
+        var settings: Settings
+        /// The records as they are in the cluster, by name.
+        var stored: [String: String] = [:]
+        /// The records as this process has written them to the state folder, by name.
+        var written: [String: String] = [:]
+    }
+
+    private let options: ClusterOptions
+    private let cluster: ClusterName
+    private let folder: String
+    private let state: Mutex<State>
+
+    /// - Parameter state: the folder that runs are recorded in.
+    init(_ options: ClusterOptions, _ settings: Settings, cluster: ClusterName, state folder: String) {
+        (self.options, self.cluster, self.folder) = (options, cluster, folder)
+        state = Mutex(State(settings: settings))
+    }
+
+    var files: ScheduledMaintenanceStateFiles { ScheduledMaintenanceStateFiles(in: folder) }
+    private var lastSettings: Settings { state.withLock { $0.settings } }
+
+    func settings() throws -> Settings {
+        let settings = try options.settings()
+        state.withLock { $0.settings = settings }
+        return settings
+    }
+
+    func digest(of playbook: AttachedPlaybook) -> String { playbook.digest }
+
+    // MARK: Notices
+
+    private var hooks: MaintenanceHooks {
+        MaintenanceHooks(lastSettings, cluster: cluster.name, time: MonotonicWallClock()) { Console.note($0) }
+    }
+
+    func hooks(for event: String) -> [String] { hooks.keys(for: event) }
+    func deliver(_ notice: PendingHookNotification, to hook: String) async -> Bool {
+        await hooks.deliver(notice, to: hook)
+    }
+    func log(_ text: String) { Console.note("evenkeel: \(text)") }
+
+    // MARK: The last run
+
+    func lastRun() async throws -> RecordedRun? {
+        let journal = try StateFolder.file(state: folder, cluster: cluster)
+        let story = try await RunHistory.last(in: journal)
+        let local = story.map {
+            RecordedRun(summary: $0.summary, playbook: $0.plan.playbook, plan: $0.record.plan, isLocal: true)
+        }
+        if story?.process != nil { return local }
+        guard AgentCommandRunner.isInCluster else { return try await lastRunOutsideCluster(local) }
+        return try await options.withBackend(lastSettings) { backend in
+            guard let copy = try await Self.copy(in: backend) else { return local }
+            let lock = try await backend.lock()
+            let isLeased = lock.map { !$0.isExpired && $0.holder.hasPrefix("\(copy.run.id) ") } ?? false
+            let remote = try Self.run(of: copy, isAtWork: isLeased)
+            guard let story, story.record.startedAt >= copy.run.startedAt else { return remote }
+            if story.record.id != copy.run.id { return local }
+            // The journal is written first, so it knows at least as much as a copy that this pod has written.
+            let isOwn = copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
+            return isOwn && story.hands.count >= remote.summary.hands ? local : remote
+        }
+    }
+
+    /// Only this machine's own run counts, unless another machine has taken it over and ended it.
+    private func lastRunOutsideCluster(_ local: RecordedRun?) async throws -> RecordedRun? {
+        guard var run = local, !run.summary.isOver else { return local }
+        let copy = try await options.withBackend(lastSettings) { try await Self.copy(in: $0) }
+        if copy?.endedRuns.contains(run.summary.id) == true { run.summary.state = .finished }
+        return run
+    }
+
+    /// Nil where there is none, or where the rights do not allow one.
+    private static func copy(in backend: any ClusterBackend) async throws -> SharedRunState? {
+        do {
+            guard let stored = try await backend.store?.storedCampaign() else { return nil }
+            do { return try SharedRunState(text: stored.text) } catch {
+                DebugLog.dropped(error)
+                throw ExecutionError.unreadableCopy
+            }
+        } catch ClusterAPIError.denied {
+            return nil
+        }
+    }
+
+    private static func run(of copy: SharedRunState, isAtWork: Bool) throws -> RecordedRun {
+        var story = RunHistory(copy.run, try LoadedPlan(of: copy.run).plan)
+        story.add(copy.story)
+        let summary = RunSummary(id: copy.run.id, story.events, story.rollout, isAtWork: isAtWork)
+        return RecordedRun(summary: summary, playbook: story.plan.playbook, plan: copy.run.plan, isLocal: false)
+    }
+
+    // MARK: Records
+
+    func record(named name: String) async throws -> String? {
+        if let data = try UserInputFile.contents(of: "\(files.folder)/\(name)") {
+            return String(decoding: data, as: UTF8.self)
+        }
+        guard AgentCommandRunner.isInCluster else { return nil }
+        do {
+            return try await options.withBackend(lastSettings) {
+                try await $0.maintenanceRecords?.maintenanceRecord(named: name)
+            }
+        } catch ClusterAPIError.denied {
+            // The first write meets the same refusal, and reports it.
+            return nil
+        }
+    }
+
+    func store(_ text: String, named name: String) async throws {
+        if state.withLock({ $0.written[name] }) != text {
+            try files.write(text, to: "\(files.folder)/\(name)")
+            state.withLock { $0.written[name] = text }
+        }
+        guard AgentCommandRunner.isInCluster, state.withLock({ $0.stored[name] }) != text else { return }
+        do {
+            try await options.withBackend(lastSettings) {
+                try await $0.maintenanceRecords?.storeMaintenanceRecord(text, named: name)
+            }
+        } catch ClusterAPIError.denied(let reason) {
+            if state.withLock({ $0.stored.isEmpty }) {
+                log("a new pod will not know what this one has done: apply the present docs/rbac.yaml (\(reason))")
+            }
+        }
+        state.withLock { $0.stored[name] = text }
+    }
+}

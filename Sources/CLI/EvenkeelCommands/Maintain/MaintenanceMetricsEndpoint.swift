@@ -1,0 +1,77 @@
+import ClusterModel
+import Execution
+
+/// What `evenkeel maintain --metrics-listen` serves: metrics for a Prometheus, and an answer for a liveness probe.
+struct MaintenanceMetricsEndpoint: Sendable {
+    private let files: ScheduledMaintenanceStateFiles
+    private let now: @Sendable () -> Instant
+
+    /// A look may wait for many machines, so only a much longer silence shows that the service hangs.
+    private static let silence: Duration = .seconds(3600)
+
+    init(_ files: ScheduledMaintenanceStateFiles, now: @escaping @Sendable () -> Instant) {
+        (self.files, self.now) = (files, now)
+    }
+
+    /// Whether the service has looked recently. One that has just started has not looked at all.
+    var isAlive: Bool { files.lastLook.map { now().since($0) < Self.silence } ?? true }
+
+    /// Serves until it is cancelled.
+    func serve(_ listener: ReadOnlyHTTPServer.Listener) async throws {
+        try await ReadOnlyHTTPServer.serve(listener) { request in
+            guard request.path == "/healthz" else { return await MetricsServer.answer(to: request) { try text() } }
+            return isAlive ? .plain("200 OK", "ok\n") : .plain("503 Service Unavailable", "no look for an hour\n")
+        }
+    }
+
+    /// In the format of OpenMetrics.
+    func text() throws -> String {
+        let record = try files.readRecord() ?? MaintenanceRecord()
+        func label(_ name: String) -> String {
+            "maintenance=\"\(name.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n"))\""
+        }
+        func family(_ name: String, _ help: String, _ samples: [(labels: String, value: Int64)]) -> [String] {
+            let name = "evenkeel_maintenance_\(name)"
+            return ["# TYPE \(name) gauge", "# HELP \(name) \(help)"]
+                + samples.map { "\(name)\($0.labels.isEmpty ? "" : "{\($0.labels)}") \($0.value)" }
+        }
+        let last = record.lastOutcomes
+        let results = last.flatMap { outcome in
+            MaintenanceWindowOutcome.Result.allCases.map {
+                ("\(label(outcome.maintenance)),outcome=\"\($0.rawValue)\"", Int64($0 == outcome.result ? 1 : 0))
+            }
+        }
+        let successes = (record.lastSuccess ?? [:]).sorted { $0.key < $1.key }
+        let left = Dictionary(last.map { ($0.maintenance, $0.nodesLeft) }) { $1 }
+            .merging((record.open ?? [:]).filter { !$0.value.nodesLeft.isEmpty }.mapValues(\.nodesLeft.count)) { $1 }
+        let families = [
+            family(
+                "last_look_timestamp_seconds",
+                "When the service last looked whether something is due.",
+                files.lastLook.map { [("", $0.milliseconds / 1000)] } ?? []
+            ),
+            family("last_window", "1 for the outcome of the entry's last window.", results),
+            family(
+                "last_window_timestamp_seconds",
+                "When that outcome was recorded.",
+                last.map { (label($0.maintenance), $0.at.milliseconds / 1000) }
+            ),
+            family(
+                "last_success_timestamp_seconds",
+                "When all nodes of the entry were last up to date.",
+                successes.map { (label($0.key), $0.value.milliseconds / 1000) }
+            ),
+            family(
+                "nodes_waiting",
+                "Nodes that need the maintenance and have not got it.",
+                left.sorted { $0.key < $1.key }.map { (label($0.key), Int64($0.value)) }
+            ),
+            family(
+                "undelivered_notices",
+                "Notices that a hook has not taken yet.",
+                [("", Int64(record.notices?.count ?? 0))]
+            ),
+        ]
+        return (families.joined() + ["# EOF", ""]).joined(separator: "\n")
+    }
+}

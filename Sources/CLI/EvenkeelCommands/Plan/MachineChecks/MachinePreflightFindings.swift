@@ -1,0 +1,75 @@
+import ClusterModel
+import Config
+import NodeAccess
+import Planning
+
+/// The results of a preflight, as a plan shows them.
+struct MachinePreflightFindings: Sendable {
+    private(set) var findings: [Finding] = []
+    private(set) var requiredFiles: [RequiredFile] = []
+
+    /// - Parameter results: by the nodes' names.
+    init(_ results: [String: PlaybookPreflightResult], of playbook: Playbook, in cluster: Cluster) {
+        var required: [RequiredFile: RequiredFile] = [:]
+        for (node, result) in results.sorted(by: { $0.key < $1.key }) {
+            findings += result.findings.map { Finding($0, on: node) }
+            findings += Self.missing(result.items, on: node, playbook)
+            let architecture = cluster.node(node)?.architecture
+            for item in result.items {
+                let version = item.version.isEmpty ? nil : item.version
+                let key = RequiredFile(
+                    kind: item.kind.rawValue,
+                    name: item.name,
+                    version: version,
+                    architecture: architecture
+                )
+                required[key, default: key].add(node: node, isPresent: item.isPresent)
+            }
+        }
+        requiredFiles = required.values.sorted()
+    }
+
+    /// One obstacle for all files that the node lacks, and one for all images.
+    private static func missing(
+        _ items: [PlaybookPreflightResult.RequiredArtifact],
+        on node: String,
+        _ playbook: Playbook
+    ) -> [Finding] {
+        let sendsFolder = playbook.inputs.contains { $0.name == "PACKAGES" }
+        return [PlaybookPreflightResult.RequiredArtifact.Kind.file, .image].compactMap { kind in
+            let names = Set(items.filter { $0.kind == kind && !$0.isPresent }.map(\.name)).sorted().joined(
+                separator: ", "
+            )
+            if names.isEmpty { return nil }
+            let fix: LocalizableMessage =
+                switch kind {
+                case .file where sendsFolder:
+                    "put them into a folder on this machine, and plan again with --input PACKAGES=FOLDER"
+                case .file: "copy them to the node, then plan again"
+                case .image: "push them to the registry that the node uses, or import them on the node"
+                }
+            return Finding(
+                rule: .machineCheck,
+                severity: .obstacle,
+                node: node,
+                subject: "missing-\(kind.rawValue)s",
+                message: kind == .file ? "files are missing: \(names)" : "images are missing: \(names)",
+                fix: fix
+            )
+        }
+    }
+}
+
+extension Finding {
+    /// The words of a script are not translated.
+    init(_ found: PlaybookPreflightResult.Finding, on node: String) {
+        self.init(
+            rule: found.kind == .unknown ? .machineUnknown : .machineCheck,
+            severity: found.kind == .warning ? .warning : .obstacle,
+            node: node,
+            subject: found.code,
+            message: LocalizableMessage(found.text),
+            fix: LocalizableMessage(found.fix)
+        )
+    }
+}

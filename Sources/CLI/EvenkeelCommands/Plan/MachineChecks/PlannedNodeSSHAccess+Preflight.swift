@@ -1,0 +1,77 @@
+import ClusterModel
+import Execution
+import NodeAccess
+import Planning
+import Support
+
+extension PlannedNodeSSHAccess {
+    /// This many machines are checked at the same time. Each needs one connection.
+    private static let checksAtOnce = 128
+
+    /// Runs the playbook's preflight on the machines, side by side.
+    ///
+    /// - Parameters:
+    ///   - waves: they give the versions on each node's way.
+    ///   - asksNeeded: a machine on which nothing is to be done is not checked further.
+    ///   - keepsUploads: see ``NodeAccess/PreflightJob/keepsUploads``.
+    /// - Returns: the result of each machine, by its node's name.
+    func preflight(
+        of nodes: Set<String>,
+        in waves: [Wave],
+        through shell: SSHNodeShell,
+        asksNeeded: Bool,
+        keepsUploads: Bool
+    ) async throws -> [String: PlaybookPreflightResult] {
+        var versions: [String: [Version]] = [:]
+        for wave in waves {
+            for node in wave.nodes { versions[node, default: []] += wave.version.map { [$0] } ?? [] }
+        }
+        let work = jobs.atWork.filter { nodes.contains($0.target.node) }.map { job in
+            NodePreflightJob(
+                target: job.target,
+                requires: requires,
+                needed: asksNeeded ? job.needed : nil,
+                checks: job.preflight,
+                steps: job.preparations + job.steps,
+                rounds: Self.rounds(of: job, through: versions[job.target.node, default: []]),
+                keepsUploads: keepsUploads
+            )
+        }
+        return try await ProgressNotice.ofTerminal(MonotonicWallClock()).during(
+            "checking \(work.count.counted("machine"))"
+        ) {
+            try await Self.check(work, through: shell, closesConnections: !keepsUploads)
+        }
+    }
+
+    /// Each version is checked as an upgrade from the one before it.
+    private static func rounds(of job: NodePlaybookJob, through versions: [Version]) -> [[String: String]] {
+        if versions.isEmpty { return [job.variables] }
+        return zip(versions, [nil] + versions.map(Optional.some)).map { job.variables(towards: $0, from: $1) }
+    }
+
+    private static func check(
+        _ jobs: [NodePreflightJob],
+        through shell: SSHNodeShell,
+        closesConnections: Bool
+    ) async throws -> [String: PlaybookPreflightResult] {
+        try await withThrowingTaskGroup(of: (String, PlaybookPreflightResult).self) { group in
+            var waiting = jobs[...]
+            func add() {
+                guard let job = waiting.popFirst() else { return }
+                group.addTask {
+                    let result = try await shell.preflight(job)
+                    if closesConnections { await shell.drop(job.target) }
+                    return (job.target.node, result)
+                }
+            }
+            for _ in 0..<checksAtOnce { add() }
+            var results: [String: PlaybookPreflightResult] = [:]
+            while let (node, result) = try await group.next() {
+                results[node] = result
+                add()
+            }
+            return results
+        }
+    }
+}

@@ -1,0 +1,92 @@
+import ClusterModel
+import Config
+import Planning
+
+/// Holds the `requires` of playbooks against what the cluster shows. It needs no SSH.
+struct PlaybookRequirementCheck {
+    private let campaign: PlanRequest
+    private let nodes: [Node]
+    private let distributionName: String
+    /// Nil for plain Kubernetes that shows no sign of its installer.
+    private let distribution: PlaybookRequirements.KubernetesDistributionName?
+
+    init(_ campaign: PlanRequest, in cluster: Cluster) {
+        self.campaign = campaign
+        nodes = cluster.nodes.filter(campaign.includes)
+        distributionName = cluster.upgradeWay.name
+        distribution = PlaybookRequirements.KubernetesDistributionName(rawValue: distributionName.lowercased())
+    }
+
+    /// An obstacle for each node and each requirement that it does not meet.
+    func findings(of playbook: Playbook) throws -> [Finding] {
+        let unmet = nodes.flatMap { node in unmetRequirements(of: playbook, on: node).map { (node.name, $0) } }
+        if unmet.isEmpty { return [] }
+        let fix: LocalizableMessage =
+            try suggestion().map { "use the playbook that fits: --playbook \($0)" }
+            ?? "use a playbook that is made for these nodes, or select other nodes"
+        return unmet.map { node, unmet in
+            Finding(
+                rule: .playbookRequirement,
+                severity: .obstacle,
+                node: node,
+                subject: unmet.key,
+                message: unmet.problem,
+                fix: fix
+            )
+        }
+    }
+
+    /// The name of the built-in playbook that fits this plan and all of its nodes, if there is one.
+    func suggestion() throws -> String? {
+        let names: [String] =
+            switch purpose {
+            case .upgrade: distribution.map { ["\($0.rawValue)-upgrade"] } ?? []
+            case .maintenance: ["os-patch", "kernel-reboot"]
+            case .replace: []
+            }
+        return try names.first { name in
+            guard let playbook = try PlaybookCatalog.playbook(named: name) else { return false }
+            return nodes.allSatisfy { !$0.isOfTalos && unmetRequirements(of: playbook, on: $0).isEmpty }
+        }
+    }
+
+    private var purpose: PlaybookRequirements.SupportedPlanKind {
+        campaign.installedVersion != nil ? .upgrade : campaign.returnsNodes ? .maintenance : .replace
+    }
+
+    private func unmetRequirements(of playbook: Playbook, on node: Node) -> [(key: String, problem: LocalizableMessage)]
+    {
+        let (name, requires) = (playbook.name, playbook.requires)
+        var unmet: [(key: String, problem: LocalizableMessage)] = []
+        if !allowsPurpose(requires.purposes) {
+            let wanted = Self.list(requires.purposes.map { "`plan \($0.rawValue)`" })
+            unmet.append(("purpose", "the playbook \(name) is for \(wanted), not for \("`plan \(purpose.rawValue)`")"))
+        }
+        if !allowsDistribution(requires.distributions) {
+            let wanted = Self.list(requires.distributions.map(\.rawValue))
+            let problem: LocalizableMessage =
+                distribution == nil
+                ? "the playbook \(name) is for \(wanted), and no node shows that distribution"
+                : "the playbook \(name) is for \(wanted), and this cluster is \(distributionName)"
+            unmet.append(("distributions", problem))
+        }
+        if !requires.allows(system: node.systemImage) {
+            let wanted = Self.list(requires.systems.map(\.rawValue))
+            unmet.append(("systems", "the playbook \(name) is for \(wanted), and the node runs \(node.systemImage)"))
+        }
+        return unmet
+    }
+
+    /// A maintenance may also be done on a node that leaves for good.
+    private func allowsPurpose(_ purposes: [PlaybookRequirements.SupportedPlanKind]) -> Bool {
+        purposes.isEmpty || purposes.contains(purpose) || purpose == .replace && purposes.contains(.maintenance)
+    }
+
+    /// Every distribution but kubeadm shows in its Node objects. So a cluster without any sign may be kubeadm's, and the
+    /// preflight on its machines decides.
+    private func allowsDistribution(_ distributions: [PlaybookRequirements.KubernetesDistributionName]) -> Bool {
+        distributions.isEmpty || distributions.contains(distribution ?? .kubeadm)
+    }
+
+    private static func list(_ names: [String]) -> String { names.joined(separator: ", ") }
+}

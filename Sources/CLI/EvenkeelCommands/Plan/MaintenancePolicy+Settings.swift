@@ -1,0 +1,50 @@
+import ClusterModel
+import Config
+import Planning
+import Support
+
+extension MaintenancePolicy {
+    /// What the settings allow.
+    ///
+    /// - Parameter file: where they come from, for messages.
+    init(_ settings: PolicySettings, file: String) throws {
+        self.init(
+            maxOut: settings.maxOut,
+            perZone: settings.perZone,
+            pools: settings.pools.map { NodePoolMaxUnavailable(selector: $0.selector, maxOut: $0.maxOut) },
+            oneZoneAtATime: settings.oneZoneAtATime,
+            defaultBudget: settings.defaultBudget.limit,
+            canary: settings.canary.map { CanaryPolicy(nodes: $0.nodes, soak: $0.soak) },
+            jobs: settings.jobs.policy,
+            steering: settings.steering,
+            rebalance: settings.rebalance,
+            waivers: try settings.waivers.enumerated().map { try $1.waiver(at: $0, of: file) }
+        )
+    }
+}
+
+extension PolicySettings.DefaultDisruptionBudget {
+    fileprivate var limit: CountOrPercent? {
+        if case .maxUnavailable(let value) = self { value } else { nil }
+    }
+}
+
+extension PolicySettings.JobHandling {
+    fileprivate var policy: JobPolicy {
+        switch self {
+        case .evict: .evict
+        case .wait(let limit): .wait(upTo: limit)
+        case .never: .never
+        }
+    }
+}
+
+extension PolicySettings.Waiver {
+    fileprivate func waiver(at index: Int, of file: String) throws -> Waiver {
+        do {
+            return try Waiver(rule: rule, subject: subject, until: until, reason: reason)
+        } catch {
+            throw UserError("\(file):\(line): policy.waivers[\(index)]: \(error)")
+        }
+    }
+}

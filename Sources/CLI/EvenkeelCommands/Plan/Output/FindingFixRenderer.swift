@@ -1,0 +1,39 @@
+import ClusterModel
+import Reporting
+
+/// What to do about a finding. A command at its end stands on a line of its own, unbroken, so that it can be copied.
+struct FindingFixRenderer {
+    private let whole: String
+    let command: String?
+
+    init(_ fix: LocalizableMessage, _ style: TextLayoutOptions) {
+        let text = style.say(fix)
+        whole = text
+        command = fix.command.flatMap { text.hasSuffix($0) ? $0 : nil }
+    }
+
+    /// One line behind the first beginning that leaves room for it. A longer fix is wrapped, and never cut.
+    ///
+    /// - Parameter mayOmitWords: the command is safe to type without the words before it.
+    func summary(_ starts: [String], _ style: TextLayoutOptions, mayOmitWords: Bool) -> [String] {
+        if let line = starts.map({ $0 + whole }).first(where: { TerminalText.width($0) <= style.width }) {
+            return [line]
+        }
+        if let command, mayOmitWords { return ["Fix: \(command)"] }
+        return lines(style, first: "Fix: ", rest: "     ")
+    }
+
+    func lines(_ style: TextLayoutOptions, indent: String) -> [String] {
+        lines(style, first: "\(indent)\(style.say("fix")): ", rest: "\(indent)     ")
+    }
+
+    private func lines(_ style: TextLayoutOptions, first: String, rest: String) -> [String] {
+        let words = String(whole.dropLast(command.map { $0.count + 1 } ?? 0))
+        let text = TextWrapper.lines(words, width: style.textWidth, first: first, rest: rest)
+        guard let command else { return text }
+        if text.count == 1, TerminalText.width("\(text[0]) \(command)") <= style.textWidth {
+            return ["\(text[0]) \(command)"]
+        }
+        return text + [rest + command]
+    }
+}

@@ -1,0 +1,159 @@
+import ClusterModel
+import Planning
+import Reporting
+
+/// What the screen of a plan says first: whether it can be done, and how long it takes.
+struct PlanSummaryRenderer {
+    private let plan: Plan
+    private let terms: OrchestratorWording
+    private let planned: Int
+    private let blocked: Int
+    /// Somebody has changed the waves, so that nothing is proven.
+    private let isChanged: Bool
+    private let areMachinesChecked: Bool
+
+    init(_ plan: Plan, _ notes: PlanNotes) {
+        (self.plan, terms, isChanged) = (plan, notes.terms ?? OrchestratorWording(), notes.isOutdated(by: plan))
+        areMachinesChecked = notes.machinesChecked == true
+        let nodes = Set(plan.nodes)
+        planned = nodes.count
+        blocked = Set(plan.obstacles.filter { $0.rule != .missingNode }.compactMap(\.node)).subtracting(nodes).count
+    }
+
+    /// The verdict in one line, for the end of a long screen.
+    func line(_ style: TextLayoutOptions) -> String {
+        let (word, look) = verdict
+        return look.apply(to: word, color: style.usesColor)
+            + TerminalText.cut("  \(style.say(sentences))", to: max(0, style.width - word.count))
+    }
+
+    func lines(_ style: TextLayoutOptions) -> [String] {
+        let (word, look) = verdict
+        let indent = String(repeating: " ", count: word.count + 2)
+        let head = TextWrapper.lines(style.say(sentences), width: style.textWidth, first: word + "  ", rest: indent)
+        let rest = TextWrapper.lines(style.say(facts), width: style.textWidth, first: indent, rest: indent)
+        let checks = machines.map {
+            TextWrapper.lines(style.say($0), width: style.textWidth, first: indent, rest: indent)
+        }
+        let first = look.apply(to: word, color: style.usesColor) + (head.first ?? "").dropFirst(word.count)
+        return [first] + head.dropFirst() + (facts.isEmpty ? [] : rest) + (checks ?? [])
+    }
+
+    /// A snapshot of some namespaces cannot tell that a node may leave.
+    private var isPartSeen: Bool {
+        plan.findings.contains { $0.rule == .missingKind && $0.subject == Cluster.ObjectKind.pods.rawValue }
+    }
+
+    /// Whether a check could not be made, and no waiver accepts that.
+    private var hasUnknown: Bool {
+        plan.findings.contains {
+            $0.rule == .notChecked && $0.severity != .note || $0.rule == .machineUnknown && !$0.isWaived
+        }
+    }
+
+    /// How far the answer holds for the work on the machines; nil where the plan has no such work.
+    private var machines: LocalizableMessage? {
+        guard !plan.waves.isEmpty, plan.playbook != nil || plan.campaign.returnsNodes else { return nil }
+        switch (areMachinesChecked, plan.playbook != nil) {
+        case (true, true): return "The machines were checked over SSH."
+        case (true, false): return "The machines were reached, but not checked: that needs a playbook."
+        case (false, true): return "The machines were not checked: add --ssh. The run checks them first."
+        case (false, false): return "The machines were not checked: add --playbook and --ssh."
+        }
+    }
+
+    private var verdict: (String, TextStyle) {
+        if isChanged { return ("UNKNOWN", .warning) }
+        if isPartSeen || hasUnknown, plan.obstacles.isEmpty, !plan.waves.isEmpty { return ("UNKNOWN", .warning) }
+        if plan.waves.isEmpty { return plan.obstacles.isEmpty ? ("OK", .good) : ("NO", .bad) }
+        return plan.obstacles.isEmpty ? ("OK", .good) : ("PARTLY", .warning)
+    }
+
+    private var sentences: LocalizableMessage {
+        if isChanged { return "The waves have been changed since they were proven: check them with `evenkeel verify`." }
+        if plan.waves.isEmpty { return nothing }
+        if blocked > 0 { return "\(planned) of \(planned + blocked) nodes can be \(deed). \(blocked) \(verb) blocked." }
+        if isPartSeen {
+            return
+                "Only a part of the cluster's pods is in the snapshot: take it with -A. Judging by these pods, \(everyNode(isFirst: false)) can be \(deed)."
+        }
+        if hasUnknown {
+            return
+                "Some checks could not be made: see below. Judging by the others, \(everyNode(isFirst: false)) can be \(deed)."
+        }
+        return
+            "\(everyNode(isFirst: true)) can be \(deed).\(plan.totals.evictions > 0 && overridden.isEmpty ? promise : LocalizableMessage())"
+    }
+
+    /// Only Kubernetes has PodDisruptionBudgets; services of other orchestrators have a limit of their own.
+    private var promise: LocalizableMessage {
+        // A big plan has too many budgets to take each name apart.
+        let kinds = [WorkloadID.serviceKind, WorkloadID.globalServiceKind].map { "\($0) " }
+        let limited = plan.waves.lazy.flatMap(\.budgets)
+        let hasServices =
+            terms != OrchestratorWording()
+            || limited.contains { entry in kinds.contains(where: entry.budget.hasPrefix) }
+        return hasServices ? " No service loses more than it may." : " No PodDisruptionBudget is broken."
+    }
+
+    private var verb: LocalizableMessage { blocked == 1 ? "is" : "are" }
+
+    /// - Parameter isFirst: it begins a sentence.
+    private func everyNode(isFirst: Bool) -> LocalizableMessage {
+        if planned == 1 { return "\(plan.nodes[0])" }
+        let campaign = plan.campaign
+        let isPart = !campaign.selector.isEmpty || campaign.nodeNames != nil || !campaign.skippedNodes.isEmpty
+        if isPart { return isFirst ? "All \(planned) selected nodes" : "all \(planned) selected nodes" }
+        return isFirst ? "All \(planned) nodes" : "all \(planned) nodes"
+    }
+
+    private var deed: LocalizableMessage {
+        switch plan.campaign.purpose {
+        case .upgrade(let version): "upgraded to \(version)"
+        case .service: "maintained"
+        case .replace(_, let heir?): "drained and replaced by \(heir)"
+        case .replace(_, nil): "drained for good"
+        }
+    }
+
+    private var nothing: LocalizableMessage {
+        if plan.obstacles.isEmpty {
+            let why = plan.findings.first { $0.rule == .nothingToDo }?.problem
+            return "Nothing to do: \(why ?? "no node is left")."
+        }
+        let names = Set(plan.obstacles.compactMap(\.node)).sorted()
+        return names.count == 1 && blocked == 1
+            ? "\(names[0]) cannot be \(deed) now."
+            : blocked == 0 ? "Nothing can be planned." : "None of the \(blocked) nodes can be \(deed) now."
+    }
+
+    /// Budgets that a waiver lets the run go past.
+    private var overridden: [Finding] {
+        let rules: Set<Finding.Rule> = [.impossibleBudget, .spentBudget, .twoBudgets, .unhealthyPods, .uncountedBudget]
+        return plan.findings.filter { $0.severity == .warning && rules.contains($0.rule) }
+    }
+
+    private var facts: LocalizableMessage {
+        if plan.waves.isEmpty { return "Nothing has been changed." }
+        let totals = plan.totals
+        let most = plan.waves.map(\.nodes.count).max() ?? 1
+        let size: LocalizableMessage = most > 1 && plan.waves.count > 1 ? " of up to \(most) nodes" : ""
+        // Those that go nowhere else are down until their node is back.
+        let waiting = plan.waves.lazy.flatMap(\.moves).count { $0.from == $0.to }
+        let moving = totals.evictions - waiting
+        let moves: LocalizableMessage = moving == 1 ? "1 \(terms.pod) moves" : "\(moving) \(terms.pod)s move"
+        let waits: LocalizableMessage =
+            waiting == 1 ? "1 \(terms.pod) waits for its node" : "\(waiting) \(terms.pod)s wait for their nodes"
+        let pods: LocalizableMessage = waiting == 0 ? moves : moving == 0 ? waits : "\(moves), \(waits)"
+        let time: LocalizableMessage = plan.estimate.map { ", \($0.text)" } ?? ""
+        return "\(totals.waves, "wave")\(size), \(pods)\(time). Nothing has been changed yet."
+    }
+}
+
+extension TimeEstimate {
+    /// `2 min to 10 min`.
+    var text: String {
+        let (least, most) = (DurationFormatter.text(.seconds(low)), DurationFormatter.text(.seconds(high)))
+        return least == most ? least : "\(least) to \(most)"
+    }
+}

@@ -1,0 +1,132 @@
+import ClusterModel
+import Planning
+import Reporting
+
+/// A plan as a person reads it: can it be done, what prevents it, who notices, the waves, and what to type next.
+struct PlanTextRenderer {
+    private let plan: Plan
+    private let notes: PlanNotes
+    private let next: NextCommandHint
+    private let style: TextLayoutOptions
+    private let listsMoves: Bool
+    private let assumptions: String?
+
+    /// - Parameters:
+    ///   - listsMoves: also where each pod goes.
+    ///   - assumptions: what the time was estimated from; nil where nobody knows any more.
+    init(
+        plan: Plan,
+        notes: PlanNotes,
+        next: NextCommandHint,
+        style: TextLayoutOptions,
+        listsMoves: Bool = false,
+        assumptions: String? = nil
+    ) {
+        (self.plan, self.notes, self.next, self.style) = (plan, notes, next, style)
+        (self.listsMoves, self.assumptions) = (listsMoves, assumptions)
+    }
+
+    private var terms: OrchestratorWording { notes.terms ?? OrchestratorWording() }
+
+    var text: String {
+        let answer = PlanSummaryRenderer(plan, notes)
+        let obstacles = BlockedNodeCausesRenderer(plan.findings, terms)
+        let effects = PlanWarningsRenderer(plan.findings, in: plan.waves, isVerbose: style.isVerbose, terms)
+        var parts = [answer.lines(style), obstacles.lines(style), notes.requiredFiles?.lines(style) ?? []]
+        parts += effects.paragraphs(style)
+        parts += [waivers, inheritance, WaveTableRenderer(plan, terms, style).lines]
+        if listsMoves { parts += plan.waves.map { WaveMovesRenderer($0, of: plan, terms).lines } }
+        parts += [rebalance, windows, objectives, reckoning, ways, next.lines(plan, notes, style)]
+        parts.removeAll(where: \.isEmpty)
+        // What a person wants to know most is still to be seen when the rest has scrolled away.
+        if parts.reduce(parts.count - 1, { $0 + $1.count }) > style.height - 1 {
+            let fix = plan.obstacles.isEmpty ? effects.worst(style) : obstacles.best(style)
+            parts.append([answer.line(style)] + fix)
+        }
+        return parts.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
+    }
+
+    /// Those without effect are told of among the findings.
+    private var waivers: [String] {
+        let idle = Set(plan.findings.filter { $0.rule == .expiredWaiver }.compactMap(\.subject))
+        let texts = plan.policy.waivers.map(\.text).filter { !idle.contains($0) }
+        if texts.isEmpty { return [] }
+        return ["Accepted by waivers"]
+            + texts.flatMap { TextWrapper.lines($0, width: style.textWidth, first: "    ", rest: "      ") }
+    }
+
+    /// What a replacement changes on the node that stays.
+    private var inheritance: [String] {
+        guard let inherited = notes.inherited, case .replace(let name, let heir?) = plan.campaign.purpose else {
+            return []
+        }
+        let text =
+            inherited.isEmpty
+            ? "\(heir) has the labels and taints of \(name) already."
+            : "\(heir) first gets from \(name): \(inherited.joined(separator: ", "))"
+        return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
+    }
+
+    private var rebalance: [String] {
+        guard let sum = notes.rebalance else { return [] }
+        let text =
+            sum.pods == 0
+            ? "After the last node, no pod will be worth a move to an emptier node."
+            : "After the last node, about \(sum.pods.counted("pod")) \(sum.pods == 1 ? "moves" : "move") to emptier nodes. "
+                + "Requested CPU or memory: \(sum.change)."
+        return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
+    }
+
+    private var windows: [String] {
+        guard let windows = notes.windows else { return [] }
+        let title = "\(windows.count.counted("maintenance window")) needed (times in \(style.clock.name))"
+        var lines = [title]
+        for window in windows {
+            guard let opens = Instant(text: window.opens), let first = window.waves.first, let last = window.waves.last
+            else { continue }
+            lines.append(
+                "    \(style.clock.day(opens)): \(first == last ? "wave \(first)" : "waves \(first) to \(last)")"
+            )
+        }
+        let placed = Set(windows.flatMap(\.waves))
+        if let wave = plan.waves.first(where: { !placed.contains($0.number) }) {
+            lines.append("    wave \(wave.number) may take longer than every window: the run would halt before it")
+        }
+        return lines
+    }
+
+    /// What the plan is expected to use of what was promised.
+    private var objectives: [String] {
+        guard let objectives = notes.objectives, !plan.waves.isEmpty else { return [] }
+        let table = ErrorBudgetForecast.table(objectives).render(width: style.width, color: style.usesColor)
+        return ["Expected effect on your objectives"] + table.split(separator: "\n").map(String.init)
+    }
+
+    /// What an upgrade on trial leaves open, and what ends it.
+    private var ways: [String] {
+        guard let step = plan.campaign.step, !plan.waves.isEmpty else { return [] }
+        switch step.kind {
+        case .trial:
+            return [
+                "Then the control plane has \(step.to) and behaves as v\(step.from.major).\(step.from.minor). Later you decide:",
+                "    \(ShellCommandText.command(["run", "--rollback"]))          brings \(step.from) back, on the same data",
+                "    \(ShellCommandText.command(["run", "--finish-upgrade"]))    upgrades everything: no rollback after that",
+            ]
+        case .confirm: return ["No rollback is possible once the first control-plane node has its new version."]
+        case .back: return []
+        }
+    }
+
+    /// How good the plan is, and what its time rests on.
+    private var reckoning: [String] {
+        if !style.isVerbose || plan.waves.isEmpty { return [] }
+        let (totals, bounds) = (plan.totals, plan.bounds)
+        let size =
+            "Proven. \(totals.waves.counted("wave")) (no plan can have fewer than \(bounds.waves)), "
+            + "\(totals.rounds.counted("round")) (\(bounds.rounds)), \(totals.evictions.counted("eviction")) "
+            + "(\(bounds.evictions))."
+        return [size, assumptions].compactMap(\.self).flatMap {
+            TextWrapper.lines(terms.own($0), width: style.textWidth)
+        }
+    }
+}

@@ -1,0 +1,44 @@
+import ArgumentParser
+import Execution
+import Foundation
+import Planning
+import Support
+
+struct PlanShowCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show",
+        abstract: "Shows a saved plan again, as `evenkeel plan` showed it when it was made.",
+        discussion: """
+            It does not read the cluster: `evenkeel verify` checks whether the plan is still valid.
+
+              evenkeel plan show plan.json
+              evenkeel plan show plan.json --moves
+              evenkeel plan show plan.json --scripts    all that the plan runs on its nodes
+            """
+    )
+
+    @Argument(help: "The plan file.", completion: .file())
+    var file: String
+
+    @Flag(help: "Show the playbook with all its scripts and inputs, as the nodes get them.")
+    var scripts = false
+
+    @OptionGroup var detail: PlanOutputOptions
+
+    func run() async throws {
+        try await CommandErrorHandler.reporting {
+            let source = try LoadedPlan.read(file)
+            // Notes that somebody has spoilt do not make a plan less right.
+            let notes =
+                tryOrLog { try JSONDecoder().decode(PlanNotes.self, from: Data(source.text.utf8)) } ?? PlanNotes()
+            let next = NextCommandHint.run(file: file, options: notes.runOptions ?? [])
+            try detail.show(PlanDocument(plan: source.plan, notes: notes), next)
+            guard scripts, detail.output == .text else { return }
+            let lines =
+                source.plan.playbook.map { PlaybookListing($0).lines } ?? [
+                    "The plan has no playbook: it runs no script."
+                ]
+            Console.result("\n" + lines.joined(separator: "\n"))
+        }
+    }
+}

@@ -1,0 +1,20 @@
+import ClusterModel
+import Planning
+import Support
+
+extension Planner {
+    /// The plan if it passes the proof, or else the last draft that does.
+    ///
+    /// - Throws: ``Ports/Objection`` if no draft passes.
+    func proven(_ plan: Plan, on cluster: Cluster) throws -> Plan {
+        switch prove(plan, by: PlanVerifier(cluster: cluster, policy: plan.policy, campaign: plan.campaign)) {
+        case .proven: return plan
+        case .replaced(let other, let claim):
+            Console.note(
+                "evenkeel: the best plan found did not pass verification, so an earlier, verified one is used: \(claim)"
+            )
+            return other
+        case .refused(let claim): throw UserError("the plan did not pass its own proof, so none is given: \(claim)")
+        }
+    }
+}

@@ -1,0 +1,59 @@
+import Config
+import Foundation
+import Support
+
+/// What `--input NAME=VALUE` and `--input-file FILE` give.
+enum PlaybookInputParser {
+    static func read(_ inputs: [String]) throws -> [String: String] {
+        try inputs.reduce(into: [:]) { values, input in
+            guard let (name, value) = pair(input) else {
+                throw UserError("--input \(input): write it as NAME=VALUE", isUsage: true)
+            }
+            values[name] = value
+        }
+    }
+
+    /// Reads lines of NAME=VALUE; see ``ShellAssignment``.
+    static func read(file: String) throws -> [String: String] {
+        let text = try SecretFile.text(of: file, what: "lines of NAME=VALUE")
+        let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        return try lines.enumerated().reduce(into: [:]) { values, line in
+            do {
+                if let assignment = try EnvFileAssignment(line: line.element) {
+                    values[assignment.name] = assignment.value
+                }
+            } catch {
+                // The line itself may hold a secret, so it is not shown.
+                throw UserError("\(file):\(line.offset + 1): \(error)")
+            }
+        }
+    }
+
+    private static func pair(_ text: String) -> (name: String, value: String)? {
+        guard let sign = text.firstIndex(of: "="), sign != text.startIndex else { return nil }
+        return (String(text[..<sign]), String(text[text.index(after: sign)...]))
+    }
+}
+
+extension Playbook {
+    /// The same values, with the relative path of a file to upload seen from the working folder, in which somebody typed it.
+    /// Where nothing lies there, it is seen from the playbook's folder, as the paths in the playbook are.
+    func locating(_ given: [String: String], beside folder: String?) -> [String: String] {
+        locating(given) { path in
+            let typed = "\(FileManager.default.currentDirectoryPath)/\(path)"
+            guard let folder, !FileManager.default.fileExists(atPath: typed) else { return typed }
+            let other = "\(folder)/\(path)"
+            return FileManager.default.fileExists(atPath: other) ? other : typed
+        }
+    }
+
+    /// Refuses secrets on the command line, where every user of the machine can read them.
+    func refuseSecrets(in given: [String: String]) throws {
+        guard let secret = secretInputs.first(where: { given[$0] != nil }) else { return }
+        throw UserError(
+            "--input \(secret): is a secret, and everybody on this machine can read a command line: "
+                + "give it to `evenkeel run` with --input-file, or when it asks",
+            isUsage: true
+        )
+    }
+}

@@ -1,0 +1,44 @@
+import ArgumentParser
+import ClusterModel
+import Config
+import NodeAccess
+import Planning
+
+/// Asking the nodes beforehand whether the playbook has anything to do there.
+struct SkipUpToDateNodesOptions: ParsableArguments {
+    @Flag(
+        help: """
+            Run the playbook's `needed` check on every node over SSH, and skip nodes that are up to date.
+            """
+    )
+    var onlyNeeded = false
+
+    /// Asks the nodes of the campaign, if the option is given.
+    func answers(
+        of campaign: PlanRequest,
+        _ playbook: ChosenPlaybook?,
+        _ settings: Settings,
+        _ site: ClusterOptions,
+        sudoPassword: String?,
+        in cluster: Cluster
+    ) async throws -> NodeUpToDateCheckResults {
+        guard onlyNeeded else { return NodeUpToDateCheckResults() }
+        guard let playbook, let script = playbook.needed else {
+            throw CommandError(
+                "--only-needed: the playbook has no `needed` to ask: write one, or remove this option",
+                code: .usage
+            )
+        }
+        guard campaign.returnsNodes else {
+            throw CommandError("--only-needed: does not apply to a replacement: remove this option", code: .usage)
+        }
+        return try await playbook.askNeeded(
+            of: campaign,
+            needed: script,
+            in: cluster,
+            try SSHAccessResolver(settings, site),
+            become: settings.ssh.become,
+            sudoPassword: sudoPassword
+        )
+    }
+}

@@ -1,0 +1,130 @@
+import Availability
+import ClusterModel
+import Foundation
+import Monitoring
+import Reporting
+import Rollout
+import Storage
+import Support
+
+/// Gathers what runs and observers wrote down.
+struct AvailabilityHistoryLoader: Sendable {
+    private let place: JournalLocation
+    private let now: Instant
+    private let series: PrometheusHistoryReader
+
+    /// - Parameter series: what a Prometheus knows besides.
+    init(_ place: JournalLocation, now: Instant, series: PrometheusHistoryReader = PrometheusHistoryReader()) {
+        (self.place, self.now, self.series) = (place, now, series)
+    }
+
+    /// - Parameters:
+    ///   - run: The one run that the report is about (nil in it: the last one); nil for a period.
+    ///   - lookingBack: How long before the period's end the objectives look.
+    func ledger(
+        run: String??,
+        in period: ReportPeriod?,
+        zone: TimeZone,
+        lookingBack: Duration?
+    ) async throws -> (AvailabilityHistory, ReportPeriod) {
+        let file = try place.file()
+        let journal = FileManager.default.fileExists(atPath: file) ? try SQLiteJournal.openForReading(path: file) : nil
+        var entries: [AvailabilityHistory.RunEntry] = []
+        var period = period
+        if let journal {
+            let records = try await journal.runs()
+            let hasProcess = RunLock.process(journal: journal.file) != nil
+            if let run {
+                let record = try JournalLocation.pick(run, of: records, in: journal.file)
+                var only = try await entry(record, journal)
+                only.samples = try await journal.samples(of: record.id)
+                only.isAtWork = hasProcess && record.id == records.first?.id
+                period = ReportPeriod(only.interval(now: now), name: record.id, zone: zone)
+            }
+            for record in records { entries.append(try await entry(record, journal)) }
+            if let period { try await addSamples(to: &entries, journal, in: horizon(of: period, lookingBack)) }
+            for index in entries.indices { entries[index].isAtWork = hasProcess && index == 0 }
+        }
+        guard let period else { throw UserError("\(file): no run is recorded: name a period, as --last 30d") }
+        var time = horizon(of: period, lookingBack)
+        time.start = AvailabilityHistory.begin(of: entries, reachingTo: time.start, now: now)
+        if let journal { try await addSamples(to: &entries, journal, in: time) }
+        entries += try await drains(beside: file, in: time)
+        var watch = try await watchRecord(file, in: time)
+        let name =
+            entries.first?.run.cluster ?? place.clusterName
+            ?? URL(fileURLWithPath: file)
+            .deletingLastPathComponent().lastPathComponent
+        let probes = try await measured(in: Interval(from: period.interval.start, to: end(of: period)), beside: file)
+        var ledger = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
+        if let journal {
+            let rest = PeriodBoundaryOutageLoader(journal: journal, file: file, window: time, now: now)
+            if try await rest.add(to: &entries, &watch, of: ledger.crossingOutages(of: time)) {
+                ledger = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
+            }
+        }
+        if run != nil { ledger = ledger.showing(onlyRun: period.name) }
+        ledger.missingRuns = try await journal?.missingRuns() ?? 0
+        return (ledger, period)
+    }
+
+    /// The samples of a run that lies outside the time in question stay where they are.
+    private func addSamples(
+        to entries: inout [AvailabilityHistory.RunEntry],
+        _ journal: SQLiteJournal,
+        in horizon: Interval
+    ) async throws {
+        for (index, entry) in entries.enumerated() where entry.samples.isEmpty {
+            if entry.interval(now: now).intersection(horizon) == nil { continue }
+            entries[index].samples = try await journal.samples(of: entry.run.id)
+        }
+    }
+
+    /// What people have drained by hand: work as well. Who looks at a drain that is at work sees it up to now.
+    private func drains(beside file: String, in time: Interval) async throws -> [AvailabilityHistory.RunEntry] {
+        let path = StateFolder.drains(beside: file)
+        guard FileManager.default.fileExists(atPath: path) else { return [] }
+        let journal = try SQLiteJournal.openForReading(path: path)
+        var entries: [AvailabilityHistory.RunEntry] = []
+        for record in try await journal.runs() {
+            var drain = try await entry(record, journal)
+            drain.isAtWork = false
+            if VoluntaryDisruptions.reach(of: drain.work(now: now)).intersection(time) == nil { continue }
+            drain.samples = try await journal.samples(of: record.id)
+            entries.append(drain)
+        }
+        return entries
+    }
+
+    private func entry(_ record: RunRecord, _ journal: SQLiteJournal) async throws -> AvailabilityHistory.RunEntry {
+        var entry = AvailabilityHistory.RunEntry(
+            run: record,
+            plan: try RunReportLoader.plan(of: record),
+            events: try await journal.events(of: record.id),
+            samples: []
+        )
+        entry.evictionRequests = try await journal.evictionRequests(of: record.id)
+        return entry
+    }
+
+    private func end(of period: ReportPeriod) -> Instant { min(period.interval.end, now) }
+
+    private func horizon(of period: ReportPeriod, _ back: Duration?) -> Interval {
+        let end = end(of: period)
+        return Interval(from: min(period.interval.start, end + (.zero - (back ?? .zero))), to: end)
+    }
+
+    private func measured(in window: Interval, beside file: String) async throws -> [ProbeRecord] {
+        let path = ObservationDatabase.path(beside: file)
+        let active = try await ObservationDatabase.openForReading(path: path)?.probes(in: window) ?? []
+        return active + (try await series.records(in: window))
+    }
+
+    private func watchRecord(_ file: String, in window: Interval) async throws -> RecordedClusterHealth {
+        let path = ObservationDatabase.path(beside: file)
+        guard let observations = try ObservationDatabase.openForReading(path: path) else {
+            return RecordedClusterHealth()
+        }
+        return try await observations.record(in: window)
+    }
+}

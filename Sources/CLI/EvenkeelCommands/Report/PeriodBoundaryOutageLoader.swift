@@ -1,0 +1,52 @@
+import Availability
+import ClusterModel
+import Reporting
+import Rollout
+import Storage
+
+/// What was seen outside a window of outages that cross its borders: when they began, and whether they are over.
+struct PeriodBoundaryOutageLoader {
+    let journal: SQLiteJournal
+    /// Where the journal is.
+    let file: String
+    let window: Interval
+    let now: Instant
+
+    /// Adds what runs and watchers know. False where there is nothing to know.
+    func add(
+        to entries: inout [AvailabilityHistory.RunEntry],
+        _ watch: inout RecordedClusterHealth,
+        of workloads: (start: Set<WorkloadID>, end: Set<WorkloadID>)
+    ) async throws -> Bool {
+        let all = workloads.start.union(workloads.end)
+        if all.isEmpty { return false }
+        let observations = try ObservationDatabase.openForReading(path: ObservationDatabase.path(beside: file))
+        let seen = try await observations?.history(of: all) ?? [:]
+        watch.workloads.merge(seen) { $1 }
+        let runs = entries.indices.filter { entries[$0].samples.isEmpty }.map { index in
+            (index: index, time: entries[index].interval(now: now))
+        }.sorted { $0.time.start < $1.time.start }
+        let earlier = runs.filter { $0.time.end <= window.start }.map(\.index)
+        let later = runs.filter { $0.time.start >= window.end }.map(\.index)
+        try await addSamples(of: workloads.start, to: &entries, earlier.reversed())
+        try await addSamples(of: workloads.end, to: &entries, later)
+        return true
+    }
+
+    /// Asks one run after another, until each workload was seen not to be down.
+    private func addSamples(
+        of workloads: Set<WorkloadID>,
+        to entries: inout [AvailabilityHistory.RunEntry],
+        _ runs: [Int]
+    ) async throws {
+        var sought = workloads
+        for index in runs {
+            if sought.isEmpty { return }
+            let samples = try await journal.samples(of: entries[index].run.id, about: sought)
+            entries[index].samples = samples
+            for sample in samples where sample.observed && (sample.healthy > 0 || sample.wanted == 0) {
+                if case .workload(let id) = sample.subject { sought.remove(id) }
+            }
+        }
+    }
+}

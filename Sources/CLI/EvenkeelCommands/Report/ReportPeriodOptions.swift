@@ -1,0 +1,90 @@
+import ArgumentParser
+import Availability
+import ClusterModel
+import Config
+import Foundation
+import Reporting
+
+/// Which time a report speaks of.
+struct ReportPeriodOptions: ParsableArguments {
+    @Option(help: "A calendar month: 2026-10.")
+    var month: String?
+
+    @Option(help: "The last days, hours or minutes up to now: 30d, 12h or 90m.")
+    var last: String?
+
+    @Option(help: "The start of the period: 2026-10-01, 2026-10-01T09:30 or 2026-10-01T00:30:00Z.")
+    var from: String?
+
+    @Option(help: "The end of the period (exclusive); by default now.")
+    var to: String?
+
+    @Option(help: "The time zone for days and months, for example Asia/Seoul; by default this machine's.")
+    var timeZone: String?
+
+    var isGiven: Bool { month != nil || last != nil || from != nil || to != nil }
+
+    mutating func validate() throws {
+        let ways = [month != nil, last != nil, from != nil || to != nil].count(where: \.self)
+        if ways > 1 {
+            throw ValidationError("--month, --last and --from/--to cannot be used together: give one of them")
+        }
+        if to != nil, from == nil { throw ValidationError("--to needs --from") }
+    }
+
+    func zone() throws -> TimeZone {
+        guard let timeZone else { return TimeZone.current }
+        guard let zone = TimeZoneParser.zone(timeZone) else {
+            throw CommandError(
+                "--time-zone \(timeZone): is not a time zone, or means several: \(TimeZoneParser.form)",
+                code: .usage
+            )
+        }
+        return zone
+    }
+
+    /// Nil where none is given.
+    func period(_ zone: TimeZone, now: Instant) throws -> ReportPeriod? {
+        if let month {
+            guard let period = ReportPeriod(month: month, zone: zone) else {
+                throw CommandError("--month \(month): is not a month: write it as 2026-10", code: .usage)
+            }
+            return period
+        }
+        if let last {
+            let interval = Interval(from: now + (.zero - (try Self.length(last))), to: now)
+            return ReportPeriod(interval, name: "last \(last)", zone: zone)
+        }
+        guard let from else { return nil }
+        let start = try Self.moment(from, "--from", zone)
+        let end = try to.map { try Self.moment($0, "--to", zone) } ?? now
+        guard start < end else {
+            throw CommandError("--from \(from): does not come before the period's end", code: .usage)
+        }
+        return ReportPeriod(Interval(from: start, to: end), name: "\(from) to \(to ?? "now")", zone: zone)
+    }
+
+    /// Days, or what is shorter: `30d`, `12h`, `90m`.
+    static func length(_ text: String) throws -> Duration {
+        if text.last == "d", let days = Int(text.dropLast()), (1...100_000).contains(days) {
+            return .seconds(days * 86_400)
+        }
+        guard let length = DurationText.parse(text), length > .zero else {
+            throw CommandError(
+                "\(text): is not a length of time: write it as 30d, 12h or 90m, up to 8760h",
+                code: .usage
+            )
+        }
+        return length
+    }
+
+    private static func moment(_ text: String, _ option: String, _ zone: TimeZone) throws -> Instant {
+        guard let instant = ReportPeriod.moment(text, zone: zone) else {
+            throw CommandError(
+                "\(option) \(text): is not a date or a time: write it as 2026-10-01 or 2026-10-01T00:30:00Z",
+                code: .usage
+            )
+        }
+        return instant
+    }
+}

@@ -1,0 +1,40 @@
+import Availability
+import ClusterModel
+import Foundation
+import Planning
+import Reporting
+import Rollout
+import Storage
+
+/// A run's report, from its record.
+enum RunReportLoader {
+    /// - Parameter file: the journal, beside which lies what watchers and probes saw; nil to leave that out.
+    static func report(
+        on record: RunRecord,
+        _ plan: Plan,
+        from journal: some RunJournal,
+        observationsBeside file: String? = nil,
+        at now: Instant,
+        isAtWork: Bool = true
+    ) async throws -> RunReportBuilder {
+        let events = try await journal.events(of: record.id)
+        let samples = try await journal.samples(of: record.id)
+        var (watch, probes): (RecordedClusterHealth, [ProbeRecord]) = (RecordedClusterHealth(), [])
+        var entry = AvailabilityHistory.RunEntry(run: record, plan: plan, events: events, samples: samples)
+        entry.isAtWork = isAtWork
+        entry.evictionRequests = try await journal.evictionRequests(of: record.id)
+        if let file,
+            let observations = try ObservationDatabase.openForReading(path: ObservationDatabase.path(beside: file))
+        {
+            let interval = entry.interval(now: now)
+            watch = try await observations.record(in: interval)
+            probes = try await observations.probes(in: interval)
+        }
+        return RunReportBuilder(entry, watch: watch, probes: probes, now: now)
+    }
+
+    /// The plan that the run is about.
+    static func plan(of record: RunRecord) throws -> Plan {
+        try JSONDecoder().decode(PlanFile.self, from: Data(record.plan.utf8)).plan()
+    }
+}

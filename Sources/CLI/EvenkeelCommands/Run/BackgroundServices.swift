@@ -1,0 +1,87 @@
+import Availability
+import Config
+import Monitoring
+import Storage
+import Support
+
+/// What goes on beside a run: the probes look, and pages are served. None of it can harm the run.
+struct BackgroundServices {
+    private let probes: ActiveProbes
+    private let listener: ReadOnlyHTTPServer.Listener?
+    private let page: CachedAvailabilityMetrics
+    private let board: DashboardServer?
+
+    /// - Parameter run: the run's id.
+    /// - Throws: what is wrong with the settings or the address, before anything is begun.
+    init(_ launch: RunLauncher, run: String, at site: RunContext) async throws {
+        let (settings, cluster, journal) = (launch.settings, site.cluster, site.journal.file)
+        let path = ObservationDatabase.path(beside: journal)
+        let server = try launch.metrics.map(MetricsServer.init)
+        probes = try await ActiveProbes.open(
+            settings,
+            launch.access,
+            in: cluster,
+            on: site.backend,
+            path: path
+        ) {
+            Console.note($0)
+        }
+        page = CachedAvailabilityMetrics(
+            journal: journal,
+            cluster: site.name,
+            config: launch.config,
+            time: MonotonicWallClock()
+        )
+        if let promises = settings.promises {
+            let file = try ObservationDatabase.open(path: path)
+            try await file.note(promises: promises, at: MonotonicWallClock().now)
+            try await file.note(labels: cluster.labelsOfWorkloads)
+            try file.close()
+        }
+        // Last, as one that listens has to serve.
+        listener = try await server?.listen()
+        board = launch.hasBoard ? try await Self.board(run, journal, launch.state) : nil
+        if let board { Console.note("evenkeel: see the run in a browser: \(board.link)") }
+    }
+
+    private static func board(_ run: String, _ journal: String, _ state: String?) async throws -> DashboardServer {
+        let reader = try DashboardJournalReader(
+            journal,
+            run: run,
+            place: JournalLocation(state: state),
+            time: MonotonicWallClock()
+        )
+        return try await .open(reader, at: nil)
+    }
+
+    func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
+        try await probes.during {
+            let outcome = await withTaskGroup(of: Void.self) { group in
+                for (name, serve) in services {
+                    group.addTask {
+                        do { try await serve() } catch {
+                            if !Task.isCancelled { Console.note("evenkeel: \(name) has stopped: \(error)") }
+                        }
+                    }
+                }
+                defer { group.cancelAll() }
+                let outcome: Result<Value, any Error>
+                do { outcome = .success(try await body()) } catch { outcome = .failure(error) }
+                await board?.site.end()
+                return outcome
+            }
+            return try outcome.get()
+        }
+    }
+
+    private var services: [(name: String, serve: @Sendable () async throws -> Void)] {
+        var services: [(String, @Sendable () async throws -> Void)] = []
+        if let listener {
+            services.append(
+                ("/metrics", { [page] in try await MetricsServer.serve(listener) { try await page.text() } })
+            )
+        }
+        if let board { services.append(("the page in the browser", { try await board.run() })) }
+        return services
+    }
+}

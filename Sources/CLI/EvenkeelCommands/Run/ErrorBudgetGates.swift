@@ -1,0 +1,63 @@
+import Availability
+import ClusterModel
+import Config
+import Monitoring
+import Reporting
+import Rollout
+import Storage
+import Support
+
+/// Looks at how fast the error budgets of the settings' objectives burn, by what runs and watchers have written down so
+/// far.
+struct ErrorBudgetGates: BurnRateChecker {
+    private let objectives: [ObjectiveSettings]
+    private let file: String
+    private let time: any WallClock
+
+    /// - Parameter file: the cluster's journal.
+    init(objectives: [ObjectiveSettings], file: String, time: some WallClock) {
+        (self.objectives, self.file, self.time) = (objectives, file, time)
+    }
+
+    func obstacle(
+        objective name: String,
+        below limit: Double,
+        over length: Duration,
+        in cluster: Cluster?
+    ) async throws -> String? {
+        guard let settings = objectives.first(where: { $0.name == name }) else {
+            return "the settings have no objective \(name) any more"
+        }
+        let objective = NamedObjective(settings, labels: cluster?.labelsOfWorkloads ?? [:])
+        guard let burn = try await ledger(over: length).burn(of: objective, over: length) else {
+            return "nobody has seen a workload of the objective \(name) in the last \(DurationText.format(length))"
+        }
+        return burn.excess(over: limit)
+    }
+
+    /// Of runs only those that may reach into the time: what lies further back has no say in it.
+    private func ledger(over length: Duration) async throws -> AvailabilityHistory {
+        let now = time.now
+        let window = Interval(from: now + (.zero - length), to: now)
+        let journal = try SQLiteJournal.openForReading(path: file)
+        let recorded = try await journal.runs()
+        let runs = recorded.sorted { $0.startedAt > $1.startedAt }
+        let earlier = runs.first { $0.startedAt < window.start }
+        var entries: [AvailabilityHistory.RunEntry] = []
+        for run in runs where run.startedAt >= window.start || run.id == earlier?.id {
+            var entry = AvailabilityHistory.RunEntry(
+                run: run,
+                plan: try RunReportLoader.plan(of: run),
+                events: try await journal.events(of: run.id),
+                samples: try await journal.samples(of: run.id)
+            )
+            entry.isAtWork = run.id == recorded.first?.id
+            entry.evictionRequests = try await journal.evictionRequests(of: run.id)
+            entries.append(entry)
+        }
+        let observations = try ObservationDatabase.openForReading(path: ObservationDatabase.path(beside: file))
+        let start = AvailabilityHistory.begin(of: entries, reachingTo: window.start, now: now)
+        let watch = try await observations?.record(in: Interval(from: start, to: now)) ?? RecordedClusterHealth()
+        return AvailabilityHistory(cluster: runs.first?.cluster ?? "", watch: watch, runs: entries, now: now)
+    }
+}

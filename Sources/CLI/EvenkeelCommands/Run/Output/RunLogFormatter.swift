@@ -1,0 +1,203 @@
+import ClusterModel
+import Execution
+import Planning
+import Reporting
+import Rollout
+
+/// A run's progress in lines, one or more for each piece of news that a person wants to see.
+struct RunLogFormatter {
+    private let isVerbose: Bool
+    private let scope: DetailLevel
+    private let clock: ZonedTimeFormatter
+    /// "trial" or "rollback"; nil for other runs.
+    private let kind: String?
+
+    /// - Parameter isVerbose: also every pod that is gone, and what each step wrote.
+    init(
+        isVerbose: Bool = false,
+        scope: DetailLevel = .node,
+        clock: ZonedTimeFormatter = ZonedTimeFormatter(),
+        kind: String? = nil
+    ) {
+        (self.isVerbose, self.scope, self.clock, self.kind) = (isVerbose, scope, clock, kind)
+    }
+
+    /// Whose progress is told.
+    enum DetailLevel: Hashable, Sendable {
+        /// One node's, pod by pod.
+        case node
+        /// Many nodes', without single pods.
+        case nodes
+        /// Many nodes', of which a table below the lines shows what they are at.
+        case nodesInTable
+    }
+
+    func lines(for news: RunUpdate) -> [String] {
+        switch news {
+        case .event(let event, _) where !isVerbose && isDetail(event): return []
+        case .event(let event, let instant): return texts(for: event).map { stamped($0, instant) }
+        case .waiting(.node, _) where scope == .nodesInTable && !isVerbose: return []
+        case .waiting(let wait, let instant): return [stamped(line(for: wait, at: instant), instant)]
+        case .notice(let text): return [TerminalText.plain(text)]
+        case .standing, .leaving, .signs: return []
+        }
+    }
+
+    /// What happened, without its time; nothing for what only `--verbose` tells.
+    func shortTexts(for event: RunEvent) -> [String] { isDetail(event) ? [] : texts(for: event) }
+
+    /// What happened, without its time.
+    func texts(for event: RunEvent) -> [String] {
+        [line(for: event)].compactMap { $0 } + (isVerbose ? details(of: event) : [])
+    }
+
+    private func isDetail(_ event: RunEvent) -> Bool {
+        if scope == .node { return false }
+        switch event {
+        case .cordoned, .verified, .evictionAdmitted, .podStarted(_, nil): return true
+        case .prepared(_, let steps): return steps.isEmpty
+        case .evictionRefused, .drained, .rebooting, .joined: return scope == .nodesInTable
+        case .nodeNotReady(_, _, let inMaintenance): return scope == .nodesInTable && inMaintenance
+        case .stepFinished(_, _, let report): return scope == .nodesInTable && report.outcome != .failed
+        default: return false
+        }
+    }
+
+    private func named(_ outcome: String) -> String { kind.map { "\($0) \(outcome)" } ?? outcome }
+
+    private func stamped(_ text: String, _ instant: Instant) -> String {
+        "\(clock.time(instant))  \(TerminalText.plain(text))"
+    }
+
+    private func line(for event: RunEvent) -> String? {
+        switch event {
+        case .waveAdmitted(let wave, _): "wave \(wave): checked on the live cluster, starts now"
+        case .replanned(let reason, let waves):
+            "new plan for the last \(Set(waves.flatMap(\.nodes)).count.counted("node")) (this is normal): \(reason)"
+        case .joined(let node, _): "\(node): checked on the live cluster, starts beside the others"
+        case .prepared(let node, let steps):
+            "\(node): prepared" + steps.namesOfDone
+        case .cordoned(let node): "\(node): cordoned"
+        case .evictionAdmitted(let node, let pod, _): "\(node): \(pod) leaves"
+        case .deletionAdmitted(let node, let pod, _, let waiver):
+            "\(node): \(pod) is deleted in spite of its PDB, as you accepted: \(waiver)"
+        case .evictionRefused(let node, let pod, _, let reason, _): "\(node): \(pod) must wait: \(reason)"
+        case .drained(let node): "\(node): drained"
+        case .rebooting(let node, _, _): "\(node): reboots"
+        case .stepFinished(let node, _, let report): step(report, on: node)
+        case .podStarted(let node, let pod):
+            "\(node): starts pods: \(pod.map { "\($0)" } ?? "the probe pod") has started"
+        case .probeUnavailable(let node, let reason):
+            reason.map { "\(node): no probe pod, so the first pod that starts there is the proof: \($0)" }
+        case .stepNotice(let node, let step, let text): "\(node): \(step): notice: \(text)"
+        case .stepRetried(let node, let step, let attempt, let attempts, let reason):
+            "\(node): \(step): attempt \(attempt) of \(attempts) failed, and is retried: \(reason)"
+        case .verified(let node): "\(node): verified"
+        case .uncordoned(let node): "\(node): uncordoned, back in service"
+        case .retired(let node): "\(node): left service for good, and stays cordoned"
+        case .deleted(let node): "\(node): left service for good, and its Node object is deleted"
+        case .inherited(let node, let heir, let gained):
+            "\(node): \(heir) has its labels, taints and annotations"
+                + (gained.isEmpty ? " already" : " now: \(gained.joined(separator: ", "))")
+        case .declaredOff(let node, let proof): "\(node): its machine is off, \(proof)"
+        case .memberRemoved(let node, let member): "\(node): its member of etcd is removed: \(member)"
+        case .evacuated(let node): "\(node): its pods are removed without its machine"
+        case .waveFinished(let wave): "wave \(wave): done, all workloads are healthy"
+        case .nodeFailed(let node, let phase, let reason): "\(node): FAILED while \(phase.words): \(reason)"
+        case .nodeNotReady(let node, let message, inMaintenance: true):
+            "\(node): NotReady during its maintenance: \(message ?? "no reason is given")"
+        case .nodeNotReady(let node, let message, inMaintenance: false):
+            "\(node): turned NotReady: \(message ?? "no reason is given")"
+        case .nodeReadyAgain(let node): "\(node): Ready again"
+        case .skipWanted(let node, let who): "\(node): \(who) wants the run to continue without it"
+        case .stopRequested(.service, _): "its service asks the run to stop"
+        case .stopRequested(_, let who?): "\(who) pauses the run"
+        case .interrupted: "interrupted: nothing new starts"
+        case .halted(let reason, _): named("halted: \(reason)")
+        case .resumed: "resumed"
+        case .finished: named("finished")
+        case .steered(let nodes, let trouble):
+            trouble.map {
+                "the scheduler is asked to avoid \(nodes.count.counted("node")) that still wait for maintenance, but \($0)"
+            }
+        case .takenUp(let hand): "started by \(hand.who) (process \(hand.process))"
+        case .hurried: "interrupted again: each node stops after its present step"
+        case .aborting(let who): "aborted by \(who): nodes return to service if that is safe"
+        case .undone(let node, _, let report): "\(node): \(report.name): \(report.failure ?? "taken back")"
+        case .left(let node, let reason): "\(node): stays cordoned: \(reason)"
+        case .aborted: "aborted: the run is over"
+        case .skipped(let node, let reason, _): "\(node): skipped: \(reason)"
+        case .drifted(let reason): reason
+        case .gateOpened(let gate, let place): "gate \u{201C}\(gate)\u{201D} is open \(Self.words(place))"
+        case .gateClosed(let gate, let place, let reason):
+            "gate \u{201C}\(gate)\u{201D} stays closed \(Self.words(place)): \(reason)"
+        case .relocating(let relocation, _): "\(relocation.node): \(relocation.pod) moves to an emptier node"
+        case .rebalanced(let sum): sum.words
+        default: nil
+        }
+    }
+
+    private static func words(_ place: GatePointInRun) -> String {
+        switch place {
+        case .campaign: "before the campaign"
+        case .wave(let number): "before wave \(number)"
+        case .node(let node): "for \(node)"
+        case .end: "at the end"
+        }
+    }
+
+    private func step(_ report: StepReport, on node: String) -> String {
+        switch report.outcome {
+        case .done: "\(node): \(report.name): done"
+        case .alreadyDone: "\(node): \(report.name): nothing to do"
+        case .failed: "\(node): \(report.name): \(report.failure ?? "failed")"
+        }
+    }
+
+    private func details(of event: RunEvent) -> [String] {
+        switch event {
+        case .podGone(let node, let pod, _): ["\(node): \(pod) is gone"]
+        case .stepFinished(let node, _, let report): output(of: report, on: node)
+        case .prepared(let node, let steps): steps.flatMap { output(of: $0, on: node) }
+        default: []
+        }
+    }
+
+    private func output(of report: StepReport, on node: String) -> [String] {
+        report.output.split(separator: "\n").map { "\(node): \(report.name) | \($0)" }
+    }
+
+    /// What is waited for, and for how long at most.
+    func line(for wait: RunWaitReason, at instant: Instant) -> String {
+        switch wait {
+        case .unproven(let wave, let reason, let deadline, let fix):
+            return "wave \(wave): cannot start yet: \(reason)\(limit(deadline, at: instant))"
+                + (fix.map { "; fix: \($0)" } ?? "")
+        case .gate(let name, let reason, let deadline):
+            let left = DurationFormatter.text(deadline.since(instant))
+            return "gate \u{201C}\(name)\u{201D} is closed: \(reason); waits another \(left), then halts safely"
+        case .unreadable(let reason):
+            return "cannot reach the API: \(reason); no new node starts until it answers"
+        case .window(let reason): return reason
+        case .run(let reason, let deadline): return "waits: \(reason)\(limit(deadline, at: instant))"
+        case .node(let node, let reason, _): return "\(node): waits: \(reason)"
+        case .taken(let holder): return "another run is active: \(holder); this one continues when it ends"
+        case .step(let node, let reason): return "\(node): the next step waits: \(reason)"
+        }
+    }
+
+    private func limit(_ deadline: Instant?, at instant: Instant) -> String {
+        guard let deadline, deadline > instant else { return "" }
+        let left = DurationFormatter.text(deadline.since(instant))
+        return "; waits until \(clock.time(deadline)) (another \(left)), then halts safely"
+    }
+}
+
+extension [StepReport] {
+    /// The steps that had something to do, each once, though an upgrade prepares for every minor: `: fetch, check`.
+    fileprivate var namesOfDone: String {
+        var seen: Set<String> = []
+        let names = filter { $0.outcome == .done && seen.insert($0.name).inserted }.map(\.name)
+        return names.isEmpty ? "" : ": \(names.joined(separator: ", "))"
+    }
+}

@@ -1,0 +1,134 @@
+import ClusterModel
+import Execution
+import Planning
+import Reporting
+import Rollout
+import Support
+
+/// Shows how a run goes on standard error: nothing, lines, or on a terminal lines above a living table.
+actor RunProgressDisplay {
+    enum DisplayEvent: Sendable {
+        case news(RunUpdate)
+        case note(String)
+        case tick
+    }
+
+    private let verbosity: Verbosity
+    private let lines: RunLogFormatter
+    private let terminal: (@Sendable () -> TerminalSize?)?
+    private let time: any WallClock
+    private let write: @Sendable (String) -> Void
+    private var screen = LiveTableScreen()
+    private var board: RunProgressTable?
+    private var watch = RunProgressTracker()
+    /// Nil for the drain of one node.
+    private let plan: Plan?
+    /// Why each pod had to wait when it was last asked to leave, by the pod's uid.
+    private var refusals = RepeatedEvictionDenialFilter()
+    private let items = AsyncStream<DisplayEvent>.makeStream()
+
+    /// - Parameters:
+    ///   - plan: what is carried out; nil for the drain of one node, of which every pod is told.
+    ///   - terminal: tells the size of the terminal that may be drawn on; nil, or an answer of nil, means lines.
+    init(
+        _ verbosity: Verbosity,
+        of plan: Plan? = nil,
+        clock: ZonedTimeFormatter = ZonedTimeFormatter(),
+        terminal: (@Sendable () -> TerminalSize?)?,
+        time: any WallClock,
+        write: @escaping @Sendable (String) -> Void
+    ) {
+        self.verbosity = verbosity
+        self.terminal = verbosity == .quiet ? nil : terminal
+        self.time = time
+        self.write = write
+        self.plan = plan
+        lines = RunLogFormatter(
+            isVerbose: verbosity == .verbose,
+            scope: plan == nil ? .node : terminal == nil ? .nodes : .nodesInTable,
+            clock: clock,
+            kind: plan?.campaign.trialOrRollback
+        )
+    }
+
+    /// Takes news from anywhere, in the order of the calls; shown by `during(_:)`.
+    nonisolated func tell(_ news: RunUpdate) { items.continuation.yield(.news(news)) }
+
+    /// Shows a line between the news.
+    nonisolated func note(_ text: String) { items.continuation.yield(.note(text)) }
+
+    /// Shows what is told while `body` runs, and all of it before this returns; then the table is gone.
+    nonisolated func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
+        try await withTaskGroup(of: Bool.self) { group in
+            group.addTask {
+                await self.show()
+                return true
+            }
+            if terminal != nil {
+                group.addTask {
+                    await self.tick()
+                    return false
+                }
+            }
+            let outcome: Result<Value, any Error>
+            do { outcome = .success(try await body()) } catch { outcome = .failure(error) }
+            items.continuation.finish()
+            while let isShown = await group.next(), !isShown {}
+            group.cancelAll()
+            return outcome
+        }.get()
+    }
+
+    private func show() async {
+        for await item in items.stream { take(item) }
+        if let size = terminal?() { write(screen.frame(history: [], table: [], in: size)) }
+    }
+
+    private func tick() async {
+        while (try? await time.sleep(until: time.now + .seconds(1))) != nil { items.continuation.yield(.tick) }
+    }
+
+    private func take(_ item: DisplayEvent) {
+        switch item {
+        case .note(let text): draw([text])
+        case .tick: draw([])
+        case .news(let news):
+            remember(news)
+            draw(verbosity == .quiet || repeatsItself(news) ? [] : words(of: news))
+        }
+    }
+
+    private func remember(_ news: RunUpdate) {
+        switch news {
+        case .event(let event, let instant): watch.take(event, at: instant)
+        case .waiting(let wait, let instant): watch.take(wait, lines.line(for: wait, at: instant), at: instant)
+        case .standing(let standing):
+            watch.take(standing)
+            board = RunProgressTable(standing: standing, title: plan?.campaign.title, estimate: plan?.estimate)
+        case .notice, .leaving, .signs: break
+        }
+        board?.watch = watch
+    }
+
+    private func words(of news: RunUpdate) -> [String] {
+        guard plan != nil, verbosity != .verbose, case .event(.uncordoned(let node), let instant) = news,
+            let absence = watch.absence(of: node, until: instant)
+        else { return lines.lines(for: news) }
+        return lines.lines(for: news).map { "\($0) after \(DurationFormatter.text(absence))" }
+    }
+
+    private func repeatsItself(_ news: RunUpdate) -> Bool {
+        guard case .event(let event, _) = news else { return false }
+        return verbosity != .verbose && refusals.repeats(event)
+    }
+
+    private func draw(_ history: [String]) {
+        guard let size = terminal?() else {
+            if !history.isEmpty { write(history.map { $0 + "\n" }.joined()) }
+            return
+        }
+        let table = board?.lines(at: time.now, in: size) ?? []
+        let frame = screen.frame(history: history, table: table, in: size)
+        if !frame.isEmpty { write(frame) }
+    }
+}

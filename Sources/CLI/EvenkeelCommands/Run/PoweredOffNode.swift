@@ -1,0 +1,70 @@
+import ClusterModel
+import NodeAccess
+import Planning
+import Rollout
+
+/// The node of a replacement whose machine is off, and how it is emptied.
+struct PoweredOffNode {
+    let name: String
+    /// What this process was told; nil where the journal holds it already.
+    let proof: String?
+    let site: PoweredOffNodeCleaner
+
+    /// - Parameters:
+    ///   - events: what the run has recorded; the word once given holds until the machine reports again.
+    ///   - claim: nil where nothing more is to be emptied.
+    /// - Returns: nil where no machine is said to be off.
+    /// - Throws: `CommandFailure` where it is not proven off, or the node could not be emptied; nothing has changed then.
+    init?(
+        of plan: Plan,
+        after events: [RecordedEvent],
+        _ claim: PowerOffProof?,
+        _ access: SSHAccessResolver,
+        at site: RunContext
+    ) async throws {
+        let told = events.reduce(nil as String?) { told, entry in
+            switch entry.event {
+            case .declaredOff(_, let proof): proof
+            case .evictionAdmitted: nil
+            default: told
+            }
+        }
+        let isAsked = claim?.isMade == true
+        guard case .replace(let name, _) = plan.campaign.purpose else {
+            if !isAsked { return nil }
+            throw CommandError(
+                "a machine that is off cannot return to service, as this plan requires: skip it, and replace it with "
+                    + "`evenkeel plan replace NODE`",
+                code: .usage
+            )
+        }
+        let node = site.cluster.node(name)
+        if let claim, isAsked, let node {
+            proof = try await claim.prove(node, access)
+        } else {
+            proof = nil
+        }
+        guard let words = proof ?? told else {
+            if claim != nil, let node { try Self.requireKubelet(of: node, in: site.cluster) }
+            return nil
+        }
+        self.name = name
+        self.site = try await PoweredOffNodeCleaner(
+            node,
+            proof: words,
+            deletesNode: plan.campaign.deletesNode,
+            removesEtcdMember: claim.map { $0.removesEtcdMember ?? plan.campaign.deletesNode } ?? false,
+            in: site.cluster,
+            on: site.backend,
+            access
+        )
+    }
+
+    private static func requireKubelet(of node: Node, in cluster: Cluster) throws {
+        guard !node.ready, cluster.pods.contains(where: { $0.node == node.name && $0.isEvictable }) else { return }
+        throw CommandError(
+            "\(node.name): is not Ready, so its pods cannot end: if its machine is off, add --powered-off \(node.name) or "
+                + "--off-check; else bring its kubelet back first"
+        )
+    }
+}

@@ -1,0 +1,77 @@
+import BackendAPI
+import ClusterModel
+import Execution
+import Planning
+import Rollout
+import Storage
+import Support
+
+/// Where a run takes place: the cluster as it is, and the record that the run is written into.
+struct RunContext {
+    let backend: any ClusterBackend
+    let cluster: Cluster
+    /// The cluster's name in records and reports.
+    let name: String
+    let journal: SQLiteJournal
+    /// Where the record is, as it was named.
+    private let place: JournalLocation
+
+    /// This machine with this journal, as the lease knows it.
+    var holder: String { CurrentUser.holder(journal: journal.file) }
+
+    var maintenanceFiles: ScheduledMaintenanceStateFiles {
+        ScheduledMaintenanceStateFiles(in: StateFolder.folder(of: journal.file))
+    }
+
+    init(_ launch: RunLauncher, _ backend: any ClusterBackend) async throws {
+        let name = await ClusterName(of: backend, launch.settings)
+        let file = try StateFolder.file(state: launch.state, cluster: name)
+        if launch.aim.needsRecord { try StateFolder.require(file) }
+        let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
+        cluster = try await patience.during("reading the cluster") { [wait = launch.serverWait] in
+            try await wait.retrying { try await backend.snapshot() }
+        }
+        try launch.settings.checkNodes(against: cluster, file: launch.config)
+        if case .carryOut(let source) = launch.aim { try await Self.requireOwnNodes(source, in: cluster, record: file) }
+        journal = try SQLiteJournal.open(path: file)
+        try StateFolder.claim(file, for: name.identity)
+        (self.backend, self.name, place) = (backend, name.name, JournalLocation(state: launch.state))
+    }
+
+    /// A run that has begun goes on: its playbook may install the nodes again, which gives them other UIDs.
+    private static func requireOwnNodes(_ source: LoadedPlan, in cluster: Cluster, record file: String) async throws {
+        do { try source.plan.requireOwnNodes(in: cluster) } catch {
+            let last = await tryOrLog { try await SQLiteJournal.openForReading(path: file).lastRun() }
+            if last?.plan != source.text { throw error }
+        }
+    }
+
+    /// The run that the command is about. Only under the record's lock.
+    func choose(_ aim: RunLaunchAction) async throws -> SelectedRun {
+        let note: (String) -> Void = { Console.note("evenkeel: \($0)") }
+        try await RunTakeover.releaseLeftover(in: journal, of: backend, holder: holder)
+        if let approval = aim.approval {
+            guard let store = backend.store else {
+                throw UserError("\(backend.system) keeps no run that another machine could take over")
+            }
+            try await RunTakeover.fetch(from: store, into: journal, note: note) { plan in
+                if let playbook = plan.playbook { try approval.require(playbook) }
+            }
+        }
+        var last = try await LastRun.read(from: journal)
+        if let store = backend.store, try await RunTakeover.hasEnded(last, from: store, in: journal, note: note) {
+            last?.hasEndedElsewhere = true
+        }
+        guard case .carryOut(let source) = aim else { return try SelectedRun(toGoOnWith: last, note: note) }
+        let commands = SuggestedCommands(place: place, journal: journal.file)
+        let choice = try SelectedRun(
+            toCarryOut: source,
+            after: last,
+            wayOn: (commands.resume, commands.abort),
+            new: { RunRecord(of: source, cluster: name, at: MonotonicWallClock().now) },
+            note: note
+        )
+        if choice.isNew { try await RunTakeover.requireNoneLeft(in: cluster, backend) }
+        return choice
+    }
+}

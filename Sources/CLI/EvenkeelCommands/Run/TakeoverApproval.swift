@@ -1,0 +1,32 @@
+import Config
+import Planning
+import Support
+
+/// Who says that the playbook of a campaign that lies in the cluster may run: everybody who may write there chooses it.
+struct TakeoverApproval: Sendable {
+    private let digest: String?
+
+    /// - Parameter digest: which the playbook must have; nil where a person decides, if there is one to ask.
+    init(digest: String?) { self.digest = digest }
+
+    /// - Throws: where the playbook is another one, or the person says no.
+    func require(_ playbook: AttachedPlaybook) throws {
+        if let digest {
+            if digest.lowercased() == playbook.digest { return }
+            throw UserError(
+                "the playbook in the cluster has the digest \(playbook.digest), and not the one of --playbook-digest: "
+                    + "nothing was taken over"
+            )
+        }
+        let content = try Playbook.load(file: playbook.file, text: playbook.text)
+        let inputs = playbook.inputs.sorted { $0.key < $1.key }.map { "  \($0.key)=\($0.value)" }
+        let picture = PlaybookSummary(content, roles: PlaybookNodeRole.allCases).text(withScripts: false)
+        Console.note("\nThe cluster's copy has this playbook:\n\n\(picture)")
+        if !inputs.isEmpty { Console.note("\nwith the inputs\n\(inputs.joined(separator: "\n"))") }
+        Console.note("\nDigest: \(playbook.digest)\n")
+        if SecretPrompt.canAsk, !ConfirmationPrompt.confirm("Anyone who can edit this copy controls what runs. Run it?")
+        {
+            throw CommandError("nothing was taken over", code: .interrupted)
+        }
+    }
+}

@@ -1,0 +1,85 @@
+import ArgumentParser
+import Config
+import Foundation
+import Support
+
+extension OutputFormat: ExpressibleByArgument {}
+
+/// Which settings file, which cluster's API, and how its machines are reached. What is not given of the latter stands in the
+/// settings, else in the user's ssh configuration.
+///
+/// One group, not several in each other: a debug build checks a group again for each one around it.
+struct ClusterOptions: ParsableArguments {
+    @Option(
+        help: "The settings file; by default evenkeel.yaml in the working folder, if it exists.",
+        completion: .file()
+    )
+    var config: String?
+
+    @Option(help: "How to reach the API; by default $KUBECONFIG, else ~/.kube/config.", completion: .file())
+    var kubeconfig: String?
+
+    @Option(help: "The kubeconfig's context; by default its current one.")
+    var context: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "The managers of a Docker Swarm, for example m1,m2,m3. Evenkeel reaches it through their SSH.",
+            valueName: "managers"
+        )
+    )
+    var swarmVia: String?
+
+    @Option(help: "The SSH port of the nodes.")
+    var port: Int?
+
+    @Option(help: "The SSH user.")
+    var user: String?
+
+    @Option(
+        help: "The file with your private SSH key, in place of the agent's keys and those of the settings.",
+        completion: .file()
+    )
+    var identity: String?
+
+    @Option(help: "The file with the nodes' host keys.", completion: .file())
+    var knownHosts: String?
+
+    @Flag(help: "Trust nodes whose host keys are new, and store the keys in that file.")
+    var acceptNewHostKeys = false
+
+    @Option(
+        name: .customLong("jump"),
+        help: "Reach the nodes through this jump host, written [USER@]HOST[:PORT]. May be given several times."
+    )
+    var jumps: [String] = []
+
+    private static let standardFile = "evenkeel.yaml"
+
+    func validate() throws {
+        if let port, !(1...65_535).contains(port) {
+            throw ValidationError("--port \(port): is out of range: 1 to 65535")
+        }
+        if swarmVia != nil, kubeconfig != nil {
+            throw ValidationError("--swarm-via and --kubeconfig name two clusters: remove one of them")
+        }
+    }
+
+    /// The settings, their paths made absolute.
+    func settings() throws -> Settings {
+        let path = config ?? Self.standardFile
+        let home = HomeFolder.path
+        let here = FileManager.default.currentDirectoryPath
+        guard let text = try SettingsFile.trustedText(of: path) else {
+            guard config == nil else { throw CommandError("\(path): there is no such settings file") }
+            return Settings.default.resolvingPaths(folder: here, home: home)
+        }
+        let settings = try Settings.load(file: path, text: text)
+        let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
+        let resolved = settings.resolvingPaths(folder: folder, home: home)
+        if let authorities = resolved.ca, !FileManager.default.isReadableFile(atPath: authorities) {
+            throw CommandError("\(path): ca: \(authorities) cannot be read: correct the path")
+        }
+        return resolved
+    }
+}

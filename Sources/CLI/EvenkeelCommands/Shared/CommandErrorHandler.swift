@@ -1,0 +1,36 @@
+import ArgumentParser
+import Foundation
+import Support
+
+/// What becomes of a command's errors.
+enum CommandErrorHandler {
+    /// Turns every error into its one line and its exit code.
+    static func reporting(_ body: () async throws -> Void) async throws {
+        do {
+            try await body()
+        } catch let error as ExitCode {
+            throw error
+        } catch let failure as CommandError {
+            Console.note("evenkeel: \(failure)")
+            throw ExitCode(failure.code.rawValue)
+        } catch let objection as UserError {
+            Console.note("evenkeel: \(objection)")
+            throw ExitCode((objection.isUsage ? ExitStatus.usage : .failed).rawValue)
+        } catch is CancellationError {
+            throw ExitCode(ExitStatus.interrupted.rawValue)
+        } catch {
+            DebugLog.record("command", "failed", error: error)
+            Console.note("evenkeel: \(message(for: error))")
+            throw ExitCode(ExitStatus.failed.rawValue)
+        }
+    }
+
+    /// Errors that a user can cause have a description, or come from the operating system. Any other error is a bug.
+    static func message(for error: any Error) -> String {
+        let isFromSystem = error is CocoaError || error is POSIXError
+        let isFromCoding = error is DecodingError || error is EncodingError
+        if isFromSystem || !isFromCoding && type(of: error) is any CustomStringConvertible.Type { return "\(error)" }
+        return
+            "unexpected error: \(error): this is a bug in Evenkeel: run the command again with --debug, and report it with the log"
+    }
+}

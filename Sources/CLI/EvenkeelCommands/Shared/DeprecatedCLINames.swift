@@ -1,0 +1,35 @@
+/// Commands and options that have a better name by now. The former ones stand in people's scripts, so they work as before; help
+/// and completion have only the present ones.
+enum DeprecatedCLINames {
+    private static let commands = [
+        (former: ["plan", "service"], present: ["plan", "maintenance"]),
+        (former: ["inherit"], present: ["copy-node-metadata"]),
+    ]
+
+    /// By the first word of their commands; those of all commands stand under the empty one.
+    private static let options = [
+        "": [
+            "--way-back": "--trial", "--back": "--rollback", "--confirm": "--finish-upgrade", "--via": "--through",
+            "--confirm-off": "--powered-off", "--cluster": "--snapshot", "--state": "--state-dir",
+            "--metrics": "--metrics-listen",
+        ],
+        "rehearse": ["--nights": "--runs", "--night": "--show-run"], "watch": ["--keep": "--retention"],
+        "demo": ["--keep": "--state-dir"], "snapshot": ["--output": "--file"], "init": ["--output": "--file"],
+        "bundle": ["--output": "--file"],
+        "order": ["--output": "--file", "--site": "--reports", "--valid": "--valid-for"],
+    ]
+
+    /// The arguments with the present names. What comes after `--` belongs to another program.
+    static func renewed(_ arguments: [String]) -> [String] {
+        var own = Array(arguments.prefix { $0 != "--" })
+        let rest = arguments.dropFirst(own.count)
+        if let row = commands.first(where: { own.starts(with: $0.former) }) {
+            own.replaceSubrange(..<row.former.count, with: row.present)
+        }
+        let names = options["", default: [:]].merging(options[own.first ?? "", default: [:]]) { $1 }
+        return own.map { word in
+            let name = word.prefix { $0 != "=" }
+            return (names[String(name)] ?? String(name)) + word.dropFirst(name.count)
+        } + rest
+    }
+}

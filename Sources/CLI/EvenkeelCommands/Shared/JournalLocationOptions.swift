@@ -1,0 +1,16 @@
+import ArgumentParser
+
+/// Where runs are recorded on this machine, for commands that only read.
+struct JournalLocationOptions: ParsableArguments {
+    @Option(
+        name: .customLong("state-dir"),
+        help: ArgumentHelp("The folder that runs are recorded in.", valueName: "folder"),
+        completion: .directory
+    )
+    var state: String?
+
+    @Option(help: "The cluster's name, if runs on several clusters are recorded.")
+    var clusterName: String?
+
+    var place: JournalLocation { JournalLocation(state: state, clusterName: clusterName) }
+}

@@ -1,0 +1,47 @@
+// Options as they were typed, for another command that needs them too.
+
+extension ClusterOptions {
+    var words: [String] {
+        Self.pairs(
+            ("--config", config),
+            ("--kubeconfig", kubeconfig),
+            ("--context", context),
+            ("--swarm-via", swarmVia),
+            ("--port", port.map(String.init)),
+            ("--user", user),
+            ("--identity", identity),
+            ("--known-hosts", knownHosts)
+        ) + (acceptNewHostKeys ? ["--accept-new-host-keys"] : []) + jumps.flatMap { ["--jump", $0] }
+    }
+
+    fileprivate static func pairs(_ options: (name: String, value: String?)...) -> [String] {
+        options.flatMap { option in option.value.map { [option.name, $0] } ?? [] }
+    }
+}
+
+extension SudoOptions {
+    var words: [String] {
+        ClusterOptions.pairs(("--sudo-password-file", sudoPasswordFile))
+            + (askSudoPassword ? ["--ask-sudo-password"] : [])
+    }
+}
+
+extension RunResumeOrAbortCommand {
+    var words: [String] {
+        site.words + ClusterOptions.pairs(("--state-dir", options.state)) + inputs.inputs.flatMap { ["--input", $0] }
+            + ClusterOptions.pairs(("--input-file", inputs.inputFile)) + sudo.words
+    }
+}
+
+extension RunExecutionOptions {
+    var words: [String] {
+        windows.flatMap { ["--window", $0] } + flags.words + (requireAll ? ["--require-all"] : [])
+    }
+}
+
+extension SavedRunOptions {
+    init(_ command: any RunResumeOrAbortCommand, _ rules: RunExecutionOptions) {
+        let place = ClusterOptions.pairs(("--state-dir", command.options.state))
+        self.init(options: command.words, rules: rules.words, site: command.site.words + place)
+    }
+}

@@ -1,0 +1,96 @@
+import ArgumentParser
+import Config
+import Support
+
+/// Names the commands whose flags a ``TableOptions`` has.
+protocol PolicyFlagScope: Sendable {
+    static var commands: PolicyOption.CommandAcceptingFlag { get }
+}
+
+enum PlanFlagScope: PolicyFlagScope { static let commands = PolicyOption.CommandAcceptingFlag.plan }
+enum DrainFlagScope: PolicyFlagScope { static let commands = PolicyOption.CommandAcceptingFlag.drain }
+enum RunFlagScope: PolicyFlagScope { static let commands = PolicyOption.CommandAcceptingFlag.run }
+
+/// The flags that `PolicyOption.table` has for a command, and what was typed for them.
+///
+/// The parser finds the options of a type in its mirror and hands their values to its decoder. So this type makes both from
+/// the rows, where others have a property for each option.
+struct TableDrivenPolicyFlags<Scope: PolicyFlagScope>: ParsableArguments, CustomReflectable {
+    private struct Key: CodingKey {
+        var stringValue: String
+        var intValue: Int? { nil }
+
+        init(stringValue: String) { self.stringValue = stringValue }
+        init?(intValue: Int) { nil }
+    }
+
+    private typealias Row = (option: PolicyOption, flag: PolicyOption.Flag)
+
+    private static var rows: [Row] {
+        PolicyOption.table.compactMap { option in
+            option.flag.flatMap { $0.commands.contains(Scope.commands) ? (option, $0) : nil }
+        }
+    }
+
+    private var given: [(row: Row, typed: [String])] = []
+
+    init() {}
+
+    init(from decoder: any Decoder) throws {
+        let values = try decoder.container(keyedBy: Key.self)
+        for row in Self.rows {
+            let key = Key(stringValue: row.option.key)
+            let typed =
+                switch row.option.form {
+                case .toggle: try values.decode(Flag<Bool?>.self, forKey: key).wrappedValue.map { ["\($0)"] } ?? []
+                case .value: try values.decode(Option<String?>.self, forKey: key).wrappedValue.map { [$0] } ?? []
+                case .values: try values.decode(Option<[String]>.self, forKey: key).wrappedValue
+                }
+            if !typed.isEmpty { given.append((row, typed)) }
+        }
+    }
+
+    var customMirror: Mirror {
+        Mirror(self, children: Self.rows.map { (label: $0.option.key, value: Self.declaration(of: $0)) })
+    }
+
+    private static func declaration(of row: Row) -> Any {
+        let name = NameSpecification.customLong(row.flag.name)
+        var help = ArgumentHelp(row.flag.help, valueName: row.flag.valueName)
+        // A bad value is told by the parser, as that of any other option.
+        let checked: @Sendable (String) throws -> String = { text in
+            var policy = PolicySettings()
+            try row.option.take([text], &policy)
+            return text
+        }
+        switch row.option.form {
+        case .toggle: return Flag<Bool?>(name: name, inversion: .prefixedNo, help: help)
+        case .values: return Option<[String]>(wrappedValue: [], name: name, help: help, transform: checked)
+        case .value(let choices):
+            if !choices.isEmpty { help.abstract += " (values: \(choices.joined(separator: ", ")))" }
+            let completion: CompletionKind? = choices.isEmpty ? nil : .list(choices)
+            return Option<String?>(name: name, help: help, completion: completion, transform: checked)
+        }
+    }
+
+    /// What the settings say, where no flag says otherwise.
+    func policy(over settings: PolicySettings) throws -> PolicySettings {
+        try given.reduce(into: settings) { try $1.row.option.take($1.typed, &$0) }
+    }
+
+    /// The flags as they were typed, for another command that needs them too.
+    var words: [String] {
+        given.flatMap { row, typed in
+            if row.option.form == .toggle { return [(typed == ["true"] ? "--" : "--no-") + row.flag.name] }
+            return typed.flatMap { ["--\(row.flag.name)", $0] }
+        }
+    }
+
+    /// Those that were given and that only some systems can follow.
+    var systemOptions: [OrchestratorSpecificOption] {
+        let policy = tryOrLog { try self.policy(over: PolicySettings()) } ?? PolicySettings()
+        return given.compactMap { row, _ in
+            row.option.systems(policy).map { OrchestratorSpecificOption(name: "--\(row.flag.name)", systems: $0) }
+        }
+    }
+}

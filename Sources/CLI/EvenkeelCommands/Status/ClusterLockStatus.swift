@@ -1,0 +1,31 @@
+import BackendAPI
+
+/// Who has the cluster, if anybody.
+struct ClusterLockStatus: Encodable {
+    var apiVersion = "evenkeel/v1"
+    var kind = "Lock"
+    var holder: String?
+    var acquired: String?
+    var renewed: String?
+    var expires: String?
+    var isExpired: Bool?
+
+    init(_ lock: ClusterLock?) {
+        holder = lock?.holder
+        acquired = lock?.acquired.map { "\($0)" }
+        renewed = lock?.renewed.map { "\($0)" }
+        expires = lock?.expires.map { "\($0)" }
+        isExpired = lock?.isExpired
+    }
+
+    /// For people.
+    var text: String {
+        guard let holder else { return "no run is active on this cluster" }
+        let since = acquired.map { " since \($0)" } ?? ""
+        if isExpired == true {
+            let end = expires ?? "an unknown time"
+            return "\(holder) had the cluster\(since), but its lease ran out at \(end): the next run takes it"
+        }
+        return "\(holder) has the cluster\(since)\(expires.map { ", until \($0) unless it renews it" } ?? "")"
+    }
+}

@@ -1,0 +1,270 @@
+import ClusterModel
+import Execution
+import Planning
+import Reporting
+import Rollout
+
+/// How a run stands, as a person reads it: the verdict first, and last what somebody has to do.
+struct RunStatusRenderer {
+    private let report: RunStatusReport
+    private let plan: Plan
+    private let commands: SuggestedCommands
+    private let now: Instant
+    var style: TextLayoutOptions
+    /// Where the run stood when its process took it up.
+    var start: RunStatus.SessionStart?
+
+    /// - Parameters:
+    ///   - commands: what somebody may need next.
+    ///   - start: where the run stood when its process took it up; nil where none is at work.
+    init(
+        report: RunStatusReport,
+        plan: Plan,
+        commands: SuggestedCommands,
+        now: Instant,
+        style: TextLayoutOptions,
+        start: RunStatus.SessionStart? = nil
+    ) {
+        (self.report, self.plan, self.commands, self.now, self.style) = (report, plan, commands, now, style)
+        self.start = start
+    }
+
+    var lines: [String] {
+        let (head, end) = (verdict + origin, next)
+        // Empty lines, and those above and below the rows of the table.
+        let room = max(8, style.height - head.count - end.count - 7)
+        let needs = folded(needs, into: room * 2 / 3)
+        let parts = [head, table(rows: max(3, room - needs.count)), needs + end]
+        return Array(parts.filter { !$0.isEmpty }.joined(separator: [""]))
+    }
+
+    // MARK: The verdict
+
+    private var verdict: [String] {
+        let (word, look) = report.state.shown
+        let indent = String(repeating: " ", count: word.count + 2)
+        var text = "\(plan.campaign.title): \(report.nodesDone) of \(report.nodesTotal) nodes done"
+        if report.state == .running {
+            let left = RemainingTimeEstimator(estimate: plan.estimate, start: start)
+            text += left.text(at: now, done: report.nodesDone, of: report.nodesTotal).map { ", \($0)" } ?? ""
+        }
+        var lines = TextWrapper.lines("\(text).", width: style.textWidth, first: "\(word)  ", rest: indent)
+        if let reason = shortReason {
+            lines += TextWrapper.lines(reason, width: style.textWidth, first: indent, rest: indent)
+        }
+        lines[0] = look.apply(to: word, color: style.usesColor) + lines[0].dropFirst(word.count)
+        return lines
+    }
+
+    /// Why a node has failed stands below, once.
+    private var shortReason: String? {
+        report.nodes.reduce(report.reason) { reason, node in
+            guard let failure = node.failure else { return reason }
+            return reason == failure
+                ? "\(node.node) has failed" : reason?.replacing(": \(failure)", with: " has failed")
+        }
+    }
+
+    private var origin: [String] {
+        let indent = String(repeating: " ", count: report.state.shown.word.count + 2)
+        let begun = Instant(text: report.startedAt).map { style.clock.moment($0, now: now) } ?? report.startedAt
+        var text = "\(report.run) on \(report.cluster), started \(begun) (\(style.clock.name)) by \(report.startedBy)"
+        if let last = report.hands.last, report.hands.count > 1 {
+            let at = Instant(text: last.at).map { style.clock.moment($0, now: now) } ?? last.at
+            text += ", resumed \(at) by \(last.who)"
+        }
+        if let process = report.process { text += ", process \(process)" }
+        let waivers = report.waivers.flatMap {
+            TextWrapper.lines("accepted: \($0)", width: style.textWidth, first: indent, rest: indent + "  ")
+        }
+        return TextWrapper.lines(text, width: style.textWidth, first: indent, rest: indent) + waivers
+    }
+
+    // MARK: The nodes
+
+    /// - Parameter mostRows: a longer table is folded to the nodes that are worth a look.
+    private func table(rows mostRows: Int) -> [String] {
+        var table = TextTable([
+            .left("NODE"), .right("WAVE"), .left("STATE"), .right("FOR"), .left("WHAT HAPPENS", mayShrink: true),
+        ])
+        let isFolded = !style.isVerbose && report.nodes.count > mostRows
+        let shown = isFolded ? Array(report.nodes.filter(\.isWorthALook).prefix(mostRows)) : report.nodes
+        for node in shown {
+            let since = node.since.flatMap { Instant(text: $0) }.map { max(.zero, now.since($0)) }
+            let time = since.map { DurationFormatter.text(.seconds($0.components.seconds)) } ?? "-"
+            let style: TextStyle = node.phase == .failed ? .bad : .plain
+            table.add([
+                .init(node.node), .init("\(node.wave)"), .init(node.phase.shown, style), .init(time),
+                .init(node.failure == nil || report.state == .finished ? node.explanation : "see below"),
+            ])
+        }
+        let lines = table.render(width: style.width, color: style.usesColor).split(separator: "\n").map(String.init)
+        return lines + (isFolded ? [rest(without: Set(shown.map(\.node)))] : [])
+    }
+
+    private func rest(without shown: Set<String>) -> String {
+        let others = Dictionary(grouping: report.nodes.filter { !shown.contains($0.node) }, by: \.phase.group)
+        let parts = NodePhaseCategory.allCases.compactMap { group in
+            others[group].map { ($0.count, group.rawValue) }
+        }
+        return "and \(parts.map { "\($0.0) \($0.1)" }.joined(separator: ", ")) (--verbose lists them)"
+    }
+
+    // MARK: What somebody has to do
+
+    private var needs: [[String]] {
+        var needs: [[String]] = []
+        func need(_ text: String, _ more: [String] = []) {
+            needs.append(TextWrapper.lines(text, width: style.textWidth, rest: "    ") + more)
+        }
+        for (nodes, why, output) in failures {
+            let others = nodes.count - 1
+            let who = others == 0 ? "\(nodes[0]) needs" : "\(nodes[0]) and \(others.counted("other node")) need"
+            need("\(who) you: \(why)", quoted(output) + ["    see its history:  \(commands.history(of: nodes[0]))"])
+        }
+        for left in report.leftOut { need("\(left.node) was skipped: \(left.reason)") }
+        for node in report.nodes {
+            if let reason = node.leftCordoned { need("\(node.node) is done, and was left cordoned: \(reason)") }
+        }
+        for drained in report.drainedByHand {
+            let at = Instant(text: drained.at).map { style.clock.moment($0, now: now) } ?? drained.at
+            need(
+                "\(drained.node) was \(drained.wasDrained ? "drained" : "cordoned") by \(drained.who) at \(at), and has not been uncordoned with Evenkeel since:",
+                ["    \(commands.uncordon(drained.node))"]
+            )
+        }
+        return needs + slowSteps
+    }
+
+    /// Failed nodes, those together that failed in the same way.
+    private var failures: [(nodes: [String], why: String, output: [String])] {
+        if report.state == .finished { return [] }
+        var all: [(nodes: [String], why: String, output: [String])] = []
+        for node in report.nodes where node.phase == .failed {
+            let output = node.output ?? []
+            // The reason ends with the last of the lines below.
+            let last = output.last.map { ": \($0)" } ?? ""
+            let why = last.isEmpty ? node.explanation : node.explanation.replacing(last, with: "")
+            if let place = all.firstIndex(where: { $0.why == why && $0.output == output }) {
+                all[place].nodes.append(node.node)
+            } else {
+                all.append(([node.node], why, output))
+            }
+        }
+        return all
+    }
+
+    /// As much as there is room for.
+    private func folded(_ needs: [[String]], into room: Int) -> [String] {
+        var lines: [String] = []
+        for (place, need) in needs.enumerated() {
+            if !style.isVerbose, place > 0, lines.count + need.count > room {
+                return lines + ["and \(needs.count - place) more like these (--verbose lists them)"]
+            }
+            lines += need
+        }
+        return lines
+    }
+
+    private func quoted(_ output: [String]) -> [String] {
+        output.map { "    | \(TerminalText.cut(TerminalText.plain($0), to: style.textWidth - 6))" }
+    }
+
+    /// Steps that take far longer than elsewhere, with what they say and the way out.
+    private var slowSteps: [[String]] {
+        report.nodes.compactMap { node -> [String]? in
+            guard let work = node.work, work.isSlow || report.state == .stopping else { return nil }
+            let text = "\(node.node) is still at work: \(node.explanation)"
+            return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
+                + quoted(work.output.dropLast())
+                + ["    end the step, and continue without \(node.node):  \(commands.skip(node.node))"]
+        }
+    }
+
+    private var next: [String] {
+        switch report.state {
+        case .running: ["Nothing to do. To stop it safely:  \(commands.pause)"]
+        case .stopping, .aborting: ["It stops once the nodes in maintenance are done."]
+        case .brokenOff where report.next == commands.abort:
+            ["Finish the abort:   \(commands.abort)", "Or resume the run:  \(commands.resume)"]
+        case .paused, .halted, .brokenOff: ["Resume it:  \(commands.resume)", "Or abort:   \(commands.abort)"]
+        case .finished: afterTrial + ["See the downtime:  \(commands.report)"]
+        case .aborted: (cordoned.isEmpty ? ["Nothing to do: its nodes are back in service."] : cordoned) + afterGivenUp
+        }
+    }
+
+    /// The way back is open until somebody closes it.
+    private var afterTrial: [String] {
+        guard let step = plan.campaign.step else { return [] }
+        switch step.kind {
+        case .trial:
+            let text =
+                "The control plane has \(step.to) and behaves as v\(step.from.major).\(step.from.minor). Watch it for as long as you like."
+            return TextWrapper.lines(text, width: style.textWidth) + [
+                "Upgrade everything:  \(commands.run("--finish-upgrade"))   (no rollback after that)",
+                "Or go back:          \(commands.run("--rollback"))",
+            ]
+        case .back: return ["The control plane has \(step.to) again."]
+        case .confirm: return []
+        }
+    }
+
+    /// A confirmation that was given up before any server was changed leaves the trial as it was.
+    private var afterGivenUp: [String] {
+        guard plan.campaign.step?.kind == .confirm else { return [] }
+        let confirm = "Upgrade everything:  \(commands.run("--finish-upgrade"))"
+        let isUntouched = report.nodes.allSatisfy { $0.stepsDone == 0 && $0.phase != .failed }
+        return isUntouched ? [confirm, "Or go back:          \(commands.run("--rollback"))"] : [confirm]
+    }
+
+    /// Nodes that an abort has left.
+    private var cordoned: [String] {
+        folded(
+            report.nodes.filter(\.cordoned).map {
+                ["\($0.node) was left cordoned. When it is healthy:  \(commands.uncordon($0.node, of: report.run))"]
+            },
+            into: style.height / 3
+        )
+    }
+}
+
+/// How nodes are counted that a table has no room for.
+private enum NodePhaseCategory: String, CaseIterable {
+    case failed, skipped
+    case out = "in maintenance"
+    case done
+    case waiting = "waiting for their wave"
+}
+
+extension NodePhase {
+    fileprivate var group: NodePhaseCategory {
+        switch self {
+        case .waiting: .waiting
+        case .returned, .recovered: .done
+        case .failed: .failed
+        case .skipped: .skipped
+        default: .out
+        }
+    }
+}
+
+extension RunStatusReport.NodeEntry {
+    /// It is neither done nor waiting for its turn.
+    fileprivate var isWorthALook: Bool { ![.waiting, .done].contains(phase.group) }
+}
+
+extension RunHistory.State {
+    /// In one word, and how that looks.
+    var shown: (word: String, style: TextStyle) {
+        switch self {
+        case .running: ("RUNNING", .good)
+        case .stopping: ("STOPPING", .warning)
+        case .paused: ("PAUSED", .warning)
+        case .halted: ("HALTED", .bad)
+        case .brokenOff: ("CRASHED", .bad)
+        case .aborting: ("ABORTING", .warning)
+        case .aborted: ("ABORTED", .warning)
+        case .finished: ("DONE", .good)
+        }
+    }
+}

@@ -1,0 +1,73 @@
+import ClusterModel
+import Execution
+import Reporting
+
+/// How unattended maintenance stands, for `evenkeel status`.
+struct UnattendedMaintenanceStatus: Encodable {
+    struct Entry: Encodable {
+        var name: String
+        var outcome: MaintenanceWindowOutcome.Result
+        var text: String
+        /// When the outcome was recorded.
+        var at: String
+        var nodesDone: Int
+        var nodesLeft: Int
+        var lastSuccess: String?
+    }
+
+    /// When `maintain` or the agent has last looked whether something is due.
+    let lastLook: String?
+    /// No look for so long that the service is probably not running.
+    let isSilent: Bool
+    /// The last window of each entry.
+    let entries: [Entry]
+    /// Why nothing could be done in a window that is still open, by entry.
+    let troubles: [String: String]
+    let undeliveredNotices: Int
+    /// Who has paused a run that was waiting.
+    let pausedBy: String?
+
+    /// The service looks every minute, and an agent as often as `orders.every` says.
+    private static let silence: Duration = .seconds(3600)
+
+    /// Nil where no unattended maintenance has ever run here.
+    init?(_ files: ScheduledMaintenanceStateFiles, now: Instant) throws {
+        guard let record = try files.readRecord() else { return nil }
+        lastLook = files.lastLook.map { "\($0)" }
+        isSilent = files.lastLook.map { now.since($0) > Self.silence } ?? false
+        entries = record.lastOutcomes.map { last in
+            Entry(
+                name: last.maintenance,
+                outcome: last.result,
+                text: last.text,
+                at: "\(last.at)",
+                nodesDone: last.nodesDone,
+                nodesLeft: last.nodesLeft,
+                lastSuccess: record.lastSuccess?[last.maintenance].map { "\($0)" }
+            )
+        }
+        troubles = (record.open ?? [:]).compactMapValues(\.trouble)
+        undeliveredNotices = record.notices?.count ?? 0
+        pausedBy = record.pause?.who ?? files.pauseRequest
+    }
+
+    func lines(_ style: TextLayoutOptions, now: Instant) -> [String] {
+        func moment(_ text: String?) -> String {
+            text.flatMap { Instant(text: $0) }.map { style.clock.moment($0, now: now) } ?? "never"
+        }
+        var texts = entries.map {
+            "\($0.name): last window \($0.outcome.words) (\(moment($0.at))): \($0.text). Last success: \(moment($0.lastSuccess))"
+        }
+        texts += troubles.sorted { $0.key < $1.key }.map { "\($0.key): its window is open, but \($0.value)" }
+        if let pausedBy {
+            texts.append("paused by \(pausedBy): nothing starts until `evenkeel resume` or `evenkeel abort`")
+        }
+        if undeliveredNotices > 0 {
+            texts.append("\(undeliveredNotices.counted("notice")) could not be delivered to a hook yet")
+        }
+        let look =
+            lastLook == nil ? "" : ", last check \(moment(lastLook))\(isSilent ? ": is the service running?" : "")"
+        return ["Unattended maintenance\(look)"]
+            + texts.flatMap { TextWrapper.lines($0, width: style.textWidth, first: "    ", rest: "        ") }
+    }
+}

@@ -1,0 +1,66 @@
+import Foundation
+
+/// A command that asks at the terminal what it has to ask, and then continues without it.
+///
+/// The program starts itself once more. The first process ends when the second has left the terminal.
+enum BackgroundProcess {
+    /// Names the second process's descriptor of the pipe by which it says that it has left.
+    private static let variable = "EVENKEEL_BACKGROUND"
+
+    /// This is the second process.
+    static var isMeant: Bool { descriptor != nil }
+
+    private static let descriptor: Int32? = {
+        guard let text = ProcessInfo.processInfo.environment[variable], let descriptor = Int32(text) else { return nil }
+        // None of this process's own children may have either.
+        unsetenv(variable)
+        return fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0 ? descriptor : nil
+    }()
+
+    /// Starts the program again, with the same arguments, and waits until it has left the terminal.
+    ///
+    /// - Throws: ``CommandFailure`` where it cannot be started.
+    /// - Returns: its exit code where it has ended before; nil where it is at work.
+    static func start() throws -> Int32? {
+        var ends: [Int32] = [0, 0]
+        guard pipe(&ends) == 0 else { throw failure(errno) }
+        _ = fcntl(ends[0], F_SETFD, FD_CLOEXEC)
+        setenv(variable, "\(ends[1])", 1)
+        let program = "/proc/self/exe"
+        var arguments: [UnsafeMutablePointer<CChar>?] = CommandLine.arguments.map { strdup($0) } + [nil]
+        defer { for argument in arguments { free(argument) } }
+        var process: pid_t = 0
+        let code = posix_spawn(&process, program, nil, nil, &arguments, environ)
+        close(ends[1])
+        guard code == 0 else { throw failure(code) }
+        var byte: UInt8 = 0
+        while true {
+            let count = read(ends[0], &byte, 1)
+            if count == 1 { return nil }
+            if count == 0 || errno != EINTR { break }
+        }
+        var status: Int32 = 0
+        while waitpid(process, &status, 0) < 0, errno == EINTR {}
+        // See waitpid(2): the low seven bits are the signal that has ended it.
+        return status & 0x7F == 0 ? status >> 8 & 0xFF : 128 + status & 0x7F
+    }
+
+    /// Leaves the terminal: from here on, all output goes to the end of this file, and no signal comes from there.
+    ///
+    /// Nothing happens in a process that ``start()`` has not started.
+    static func leave(to log: String) {
+        guard let descriptor else { return }
+        let file = open(log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
+        let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
+        setsid()
+        dup2(nothing, 0)
+        for stream: Int32 in [1, 2] { dup2(file >= 0 ? file : nothing, stream) }
+        var byte: UInt8 = 1
+        _ = write(descriptor, &byte, 1)
+        for one in [file, nothing, descriptor] where one >= 0 { close(one) }
+    }
+
+    private static func failure(_ code: Int32) -> CommandError {
+        CommandError("cannot start in the background: \(String(cString: strerror(code)))")
+    }
+}

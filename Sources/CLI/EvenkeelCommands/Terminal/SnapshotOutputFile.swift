@@ -1,0 +1,53 @@
+import Foundation
+import Support
+import SystemPackage
+
+/// A file that a snapshot, or what belongs to it, is written to.
+struct SnapshotOutputFile: Sendable {
+    let path: String
+
+    /// - Parameter path: `-` stands for standard output.
+    init(path: String) { self.path = path }
+
+    /// Whether it goes to whoever reads this program's output.
+    var isStandardOutput: Bool { path == "-" }
+
+    /// Says what is wrong before the cluster is read.
+    func check() throws {
+        if isStandardOutput {
+            guard isatty(1) == 1 else { return }
+            throw CommandError("--file -: a terminal cannot show a packed file: name a file", code: .usage)
+        }
+        var isFolder: ObjCBool = false
+        if FileManager.default.fileExists(atPath: path, isDirectory: &isFolder), isFolder.boolValue {
+            throw CommandError("\(path): is a folder: name a file in it", code: .usage)
+        }
+        let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
+        guard FileManager.default.isWritableFile(atPath: folder) else {
+            throw CommandError("\(path): nothing can be written to \(folder): name another folder", code: .usage)
+        }
+    }
+
+    /// - Parameter isSecret: nobody else may read it.
+    func write(_ data: Data, isSecret: Bool = false) throws {
+        do {
+            if isStandardOutput {
+                _ = try FileDescriptor.standardOutput.writeAll(data)
+            } else if isSecret, let place = UserOutputFile(path).place {
+                tryOrLog { try FileManager.default.removeItem(atPath: place) }
+                let file = try FileDescriptor.open(
+                    FilePath(place),
+                    .writeOnly,
+                    options: [.create, .exclusiveCreate],
+                    permissions: .ownerReadWrite
+                )
+                _ = try file.closeAfter { try file.writeAll(data) }
+            } else {
+                try UserOutputFile(path).write(data)
+            }
+        } catch {
+            let why = (error as? Errno).map { "\($0)" } ?? error.localizedDescription
+            throw CommandError("\(path): cannot be written: \(why): make room there, or name another file")
+        }
+    }
+}

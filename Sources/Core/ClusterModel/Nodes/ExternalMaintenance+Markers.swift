@@ -1,0 +1,94 @@
+extension ExternalMaintenance {
+    /// What others write on a node, and when it means that they are at work there.
+    struct NodeMarker {
+        enum Kind: String {
+            case label, annotation, taint, condition
+        }
+
+        var place: Kind
+        /// How the key begins.
+        var key: String
+        var worker: String
+        var stage: State
+        /// Values that mean nothing.
+        var idle: Set<String>
+
+        init(_ place: Kind, _ key: String, by worker: String, _ stage: State = .working, idle: Set<String> = []) {
+            self.place = place
+            self.key = key
+            self.worker = worker
+            self.stage = stage
+            self.idle = idle
+        }
+
+        func means(_ key: String, _ value: String, _ place: Kind) -> Bool {
+            self.place == place && key.hasPrefix(self.key) && !idle.contains(value)
+        }
+    }
+
+    /// By the first byte of their keys: the places of signs. Thousands of nodes have dozens of labels each, and hardly any sign.
+    private static let signsByInitial = Dictionary(grouping: signs.indices) { signs[$0].key.utf8.first ?? 0 }
+
+    /// The first sign on a node, those before the others that leave no doubt.
+    ///
+    /// - Parameter conditions: the reasons of those that are True, by type.
+    package init?(labels: Labels, annotations: Labels, taints: [Taint], conditions: [String: String] = [:]) {
+        var first: (sign: Int, key: String, value: String)?
+        func look(at key: String, _ value: String, _ place: NodeMarker.Kind) {
+            for sign in Self.signsByInitial[key.utf8.first ?? 0, default: []]
+            where Self.signs[sign].means(key, value, place) {
+                if let first, (first.sign, first.key) <= (sign, key) { continue }
+                first = (sign, key, value)
+            }
+        }
+        for (key, value) in labels { look(at: key, value, .label) }
+        for (key, value) in annotations { look(at: key, value, .annotation) }
+        for taint in taints { look(at: taint.key, taint.value, .taint) }
+        for (type, reason) in conditions { look(at: type, reason, .condition) }
+        if let first {
+            let sign = Self.signs[first.sign]
+            let text = first.value.isEmpty ? first.key : "\(first.key)=\(first.value)"
+            self.init(by: sign.worker, sign: "\(sign.place) \(text)", stage: sign.stage)
+            return
+        }
+        guard let sign = Self.unfinishedConfiguration(annotations) else { return nil }
+        self.init(by: "the machine-config operator", sign: "annotation \(sign)")
+    }
+
+    /// The machine-config operator writes what it wants of a node, and the node what it has.
+    private static func unfinishedConfiguration(_ annotations: Labels) -> String? {
+        for (wanted, present) in configurations {
+            guard let wish = annotations[wanted], let state = annotations[present] else { continue }
+            if wish != state { return "\(wanted)=\(wish)" }
+        }
+        return nil
+    }
+
+    private static let configurations = [("desiredDrain", "lastAppliedDrain"), ("desiredConfig", "currentConfig")].map {
+        ("machineconfiguration.openshift.io/\($0)", "machineconfiguration.openshift.io/\($1)")
+    }
+}
+
+// MARK: What signs are made of
+
+extension ExternalMaintenance {
+    /// Whether a sign is a label, taint, annotation or condition that begins so.
+    static func names(_ key: String) -> Bool { isSign(key) { _ in true } }
+
+    /// Whether an annotation of a node may be a sign, or a part of one.
+    package static func reads(annotation key: String) -> Bool {
+        isSign(key) { $0 == .annotation } || configurations.contains { $0.0 == key || $0.1 == key }
+    }
+
+    /// Whether a condition of a node may be a sign.
+    package static func reads(condition type: String) -> Bool { isSign(type) { $0 == .condition } }
+
+    private static func isSign(_ key: String, at isMeant: (NodeMarker.Kind) -> Bool) -> Bool {
+        signsByInitial[key.utf8.first ?? 0, default: []].contains { sign in
+            isMeant(signs[sign].place) && key.hasPrefix(signs[sign].key)
+        }
+    }
+
+    /// Values by which others say that they are not at work, or have failed.
+    package static let statedWords: Set<String> = signs.reduce(into: failures) { $0.formUnion($1.idle) }
+}

@@ -1,0 +1,73 @@
+/// Keys that a machine's kubelet, its cloud, or controllers write on a Node.
+///
+/// From the well-known labels, annotations and taints of Kubernetes, and from what kubeadm, K3s, RKE2, the usual network and
+/// storage drivers, node-feature-discovery and the GPU operator write.
+struct SystemNodeKeys {
+    private let beginnings: [String]
+    /// Of these domains, and of those below them, all keys.
+    private var domains: [String] = []
+    /// Words that a domain may have between its dots.
+    private var words: Set<Substring> = []
+
+    func contain(_ key: String) -> Bool {
+        if beginnings.contains(where: key.hasPrefix) { return true }
+        guard let slash = key.firstIndex(of: "/") else { return false }
+        let domain = key[..<slash]
+        return domains.contains { domain == $0 || domain.hasSuffix(".\($0)") }
+            || !words.isDisjoint(with: domain.split(separator: "."))
+    }
+
+    /// Clouds, and what makes machines, updates them, or finds out what they can do.
+    static let makers = [
+        "alibabacloud.com", "amazonaws.com", "azure.com", "cloud.google.com", "container.googleapis.com",
+        "digitalocean.com", "eksctl.io", "gardener.cloud", "gke.io", "hetzner.cloud", "ibm-cloud.kubernetes.io",
+        "k8s.aws", "linode.com", "oraclecloud.com", "scaleway.com", "cloud.network.openshift.io",
+        "container-linux-update.v1.coreos.com", "feature.node.kubernetes.io", "flatcar-linux.net", "karpenter.sh",
+        "katacontainers.io", "kubevirt.io", "machine.openshift.io", "machineconfiguration.openshift.io", "metal3.io",
+        "node.openshift.io", "rke.cattle.io", "sriovnetwork.openshift.io", "talos.dev", "weave.works",
+    ]
+
+    /// Where a machine stands: a cloud says it, or the people who have put it there.
+    static let places = SystemNodeKeys(beginnings: [
+        "topology.kubernetes.io/", "failure-domain.beta.kubernetes.io/",
+    ])
+
+    static let labels = SystemNodeKeys(
+        beginnings: [
+            "kubernetes.io/hostname", "kubernetes.io/arch", "kubernetes.io/os", "beta.kubernetes.io/",
+            "node.kubernetes.io/instance-type", "node.kubernetes.io/windows-build",
+            "node-role.kubernetes.io/control", "node-role.kubernetes.io/master", "node-role.kubernetes.io/etcd",
+            "node-role.kubernetes.io/api-server", "node-role.kubernetes.io/arbiter", "kubernetes.io/role",
+            "node.kubernetes.io/microk8s-", "node.kubernetes.io/controller", "kops.k8s.io/", "agentpool",
+            "nvidia.com/cuda.", "nvidia.com/gfd.", "nvidia.com/gpu.", "nvidia.com/mig.capable",
+            "plan.upgrade.cattle.io/", "k3s.io/", "rke2.io/", "evenkeel.io/",
+            // What a constraint of Docker Swarm calls a host by.
+            "node.id", "node.hostname", "node.role", "node.platform.", "engine.labels.",
+        ],
+        domains: makers,
+        words: ["csi"]
+    )
+
+    static let taints = SystemNodeKeys(
+        beginnings: [
+            "kubernetes.io/arch", "node.kubernetes.io/", "node.cloudprovider.kubernetes.io/",
+            "node-role.kubernetes.io/control", "node-role.kubernetes.io/master", "node-role.kubernetes.io/etcd",
+            "node-role.kubernetes.io/api-server", "node-role.kubernetes.io/arbiter", "node.cilium.io/",
+            "node.cluster.x-k8s.io/uninitialized", "evenkeel.io/",
+        ],
+        domains: makers,
+        words: ["csi"]
+    )
+
+    static let annotations = SystemNodeKeys(
+        beginnings: [
+            "kubeadm.alpha.kubernetes.io/", "node.alpha.kubernetes.io/", "alpha.kubernetes.io/",
+            "volumes.kubernetes.io/", "csi.volume.kubernetes.io/", "kubectl.kubernetes.io/",
+            "nfd.node.kubernetes.io/", "cluster.x-k8s.io/", "flannel.alpha.coreos.com/", "projectcalico.org/",
+            "io.cilium.", "network.cilium.io/", "k8s.ovn.org/", "node.antrea.io/", "kube-router.io/", "nvidia.com/",
+            "k3s.io/", "rke2.io/", "evenkeel.io/",
+        ],
+        domains: makers,
+        words: ["csi", "cattle"]
+    )
+}

@@ -1,0 +1,90 @@
+/// How the makers of a distribution want its nodes to be taken to another minor.
+package struct VersionSkewPolicy: Hashable, Sendable {
+    package var name: String
+    /// A worker may go over several minors in one step.
+    package var workersSkip: Bool
+    /// How many minors a kubelet may be older than an API server meanwhile.
+    fileprivate var lag = MaxSkew.ofKubernetes
+    fileprivate var sign: DistributionDetectionRule?
+
+    fileprivate enum MaxSkew: Hashable {
+        /// Three from kubelets of 1.25 on, two before, as <https://kubernetes.io/releases/version-skew-policy/> has it.
+        case ofKubernetes
+        /// kubeadm looks at the kubelets before it upgrades a control plane (kubernetes/kubernetes#120825).
+        case ofKubeadm
+        case at(Int)
+    }
+
+    /// By what a node shows its distribution.
+    fileprivate enum DistributionDetectionRule: Hashable {
+        /// What follows the number in its kubelet's version.
+        case suffix(String)
+        case label(String)
+        case system(String)
+    }
+
+    /// How many minors a kubelet may be older than an API server of that minor.
+    package func allowedLag(ofServer minor: Int) -> Int {
+        let usual = minor >= 28 ? 3 : 2
+        return switch lag {
+        case .ofKubernetes: usual
+        case .ofKubeadm: minor >= 29 ? 3 : 1
+        case .at(let count): min(count, usual)
+        }
+    }
+
+    /// How far a plan lets workers fall behind a control plane that goes on.
+    package func plannedLag(ofServer minor: Int) -> Int { workersSkip ? allowedLag(ofServer: minor) : 1 }
+
+    /// For an unknown distribution: what Kubernetes itself allows.
+    package static let standard = VersionSkewPolicy(name: "Kubernetes", workersSkip: true)
+
+    /// A node may use kubeadm one minor newer than the one before:
+    /// <https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/create-cluster-kubeadm/#kubeadm-s-skew-against-kubeadm>.
+    private static let kubeadm = VersionSkewPolicy(name: "kubeadm", workersSkip: false, lag: .ofKubeadm)
+
+    private static let all = [
+        // <https://docs.k3s.io/upgrades/manual>
+        VersionSkewPolicy(name: "k3s", workersSkip: false, sign: .suffix("+k3s")),
+        // <https://docs.rke2.io/upgrades/manual>
+        VersionSkewPolicy(name: "RKE2", workersSkip: false, sign: .suffix("+rke2r")),
+        // <https://docs.k0sproject.io/stable/version-skew-policy/>
+        VersionSkewPolicy(name: "k0s", workersSkip: false, lag: .at(1), sign: .suffix("+k0s")),
+        // <https://github.com/siderolabs/go-kubernetes/blob/main/kubernetes/upgrade/path.go>
+        VersionSkewPolicy(name: "Talos", workersSkip: false, lag: .at(1), sign: .system("Talos")),
+        // Workers may leave out the odd minors: openshift/openshift-docs, control-plane-only-update.adoc.
+        VersionSkewPolicy(name: "OpenShift", workersSkip: true, lag: .at(2), sign: .label("node.openshift.io/os_id")),
+        // <https://discuss.kubernetes.io/t/upgrading-a-microk8s-cluster/18239>
+        VersionSkewPolicy(name: "MicroK8s", workersSkip: false, sign: .label("microk8s.io/cluster")),
+        // <https://kops.sigs.k8s.io/operations/updates_and_upgrades/>
+        VersionSkewPolicy(name: "kops", workersSkip: false, sign: .label("kops.k8s.io/instancegroup")),
+        // <https://docs.aws.amazon.com/eks/latest/userguide/update-cluster.html>
+        VersionSkewPolicy(name: "EKS", workersSkip: true, sign: .suffix("-eks-")),
+        // <https://cloud.google.com/kubernetes-engine/versioning>
+        VersionSkewPolicy(name: "GKE", workersSkip: true, lag: .at(2), sign: .suffix("-gke.")),
+        // <https://learn.microsoft.com/azure/aks/upgrade-aks-control-plane>
+        VersionSkewPolicy(name: "AKS", workersSkip: true, sign: .label("kubernetes.azure.com/cluster")),
+    ]
+
+    fileprivate static func find(for node: Node) -> VersionSkewPolicy? {
+        all.first { way in
+            switch way.sign {
+            case .suffix(let text): node.kubeletVersion?.suffix.hasPrefix(text) ?? false
+            case .label(let key): node.labels[key] != nil
+            case .system(let name): node.systemImage.hasPrefix(name)
+            case nil: false
+            }
+        }
+    }
+
+    fileprivate static func ofKubeadm(_ isKubeadm: Bool) -> VersionSkewPolicy { isKubeadm ? kubeadm : standard }
+}
+
+extension Cluster {
+    /// As its nodes show it; the strictest where they are of several distributions.
+    package var upgradeWay: VersionSkewPolicy {
+        let known = Set(nodes.compactMap(VersionSkewPolicy.find))
+        return known.min { ($0.workersSkip ? 1 : 0, $0.name) < ($1.workersSkip ? 1 : 0, $1.name) }
+            ?? VersionSkewPolicy.ofKubeadm(evidence.isOfKubeadm)
+    }
+}

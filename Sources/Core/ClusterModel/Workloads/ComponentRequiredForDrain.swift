@@ -1,0 +1,251 @@
+/// A program of the cluster on whose work a drain counts, a row for each: the scheduler, controllers, the drivers of volumes, and
+/// operators that lift their budgets.
+package struct ComponentRequiredForDrain: Hashable, Sendable {
+    /// What its workload or its static pods are called, mostly; a chart puts the name of its release first.
+    private var names: [String]
+    /// The operator whose budgets it lifts; see ``DisruptionBudget/Keeper``.
+    private var keeper: String?
+    /// Kinds of controllers that make their pods by it.
+    private var kinds: Set<String>
+    /// How the name of the driver ends whose volumes it attaches.
+    private var driver: String?
+    /// It places the pods that have this `schedulerName`; empty for the scheduler of all others.
+    private var schedulerName: String?
+
+    private init(
+        _ names: String...,
+        keeper: String? = nil,
+        kinds: Set<String> = [],
+        driver: String? = nil,
+        schedulerName: String? = nil
+    ) {
+        (self.names, self.keeper, self.kinds, self.driver) = (names, keeper, kinds, driver)
+        self.schedulerName = schedulerName
+    }
+
+    var name: String { names[0] }
+
+    private static let all = [
+        Self("kube-scheduler", schedulerName: ""),
+        Self(
+            "kube-controller-manager",
+            kinds: ["ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet", "Job"]
+        ),
+        Self("cnpg-controller-manager", "cloudnative-pg", keeper: "CloudNativePG", kinds: ["Cluster"]),
+        Self("postgresql-operator-controller-manager", keeper: "EDB Postgres for Kubernetes"),
+        Self("strimzi-cluster-operator", keeper: "Strimzi", kinds: ["StrimziPodSet"]),
+        Self("strimzi-drain-cleaner", keeper: "Strimzi"),
+        Self("postgres-operator", keeper: "Zalando's postgres-operator"),
+        Self("virt-controller", keeper: "KubeVirt", kinds: ["VirtualMachineInstance"]),
+        Self("rook-ceph-operator", keeper: "Rook"),
+        Self("longhorn-manager", keeper: "Longhorn"),
+        Self("portworx-operator", keeper: "Portworx"),
+        Self("elastic-operator", keeper: "ECK"),
+        Self("kruise-controller-manager", kinds: ["CloneSet"]),
+        Self("ebs-csi-controller", driver: "ebs.csi.aws.com"),
+        Self("csi-azuredisk-controller", driver: "disk.csi.azure.com"),
+        Self("csi-gce-pd-controller", driver: "pd.csi.storage.gke.io"),
+        Self("vsphere-csi-controller", driver: "csi.vsphere.vmware.com"),
+        Self(
+            "csi-cinder-controllerplugin",
+            "openstack-cinder-csi-controllerplugin",
+            driver: "cinder.csi.openstack.org"
+        ),
+        Self("hcloud-csi-controller", driver: "csi.hetzner.cloud"),
+        Self("csi-do-controller", driver: "dobs.csi.digitalocean.com"),
+        Self("csi-attacher", driver: "driver.longhorn.io"),
+        Self("csi-rbdplugin-provisioner", driver: "rbd.csi.ceph.com"),
+    ]
+
+    /// The names of these programs, of their drivers and of networks, by their first word.
+    private static let publicNames = Dictionary(
+        grouping: all.flatMap { $0.names + ($0.driver.map { [$0] } ?? []) } + networks,
+        by: \.firstWord
+    )
+
+    /// The name of such a program with which the text begins: it says nothing about whose cluster this is.
+    package static func publicName(atStartOf text: Substring) -> Substring? {
+        let names = publicNames[text.firstWord]?.filter { name in
+            text.hasPrefix(name) && text.dropFirst(name.count).first?.isLetter != true
+        }
+        return names?.map(\.count).max().map(text.prefix)
+    }
+
+    private static let byName = Dictionary(
+        all.flatMap { program in program.names.map { ($0, program) } },
+        uniquingKeysWith: { first, _ in first }
+    )
+
+    /// How their names end: few other workloads have such a last word.
+    private static let lastWords = Set(byName.keys.map { String($0[...].lastWord) })
+
+    /// - Parameter schedulers: those that only some pods ask for; each is mostly called as they call it.
+    fileprivate init?(_ workload: String, _ schedulers: Set<String>) {
+        if let known = Self(workload: workload) {
+            self = known
+            return
+        }
+        let names = [workload, workload.hasSuffix("-scheduler") ? String(workload.dropLast(10)) : workload]
+        let found = schedulers.filter { name in names.contains { $0 == name || $0.hasSuffix("-\(name)") } }
+        guard let found = found.min() else { return nil }
+        self.init(found, schedulerName: found)
+    }
+
+    /// The program of a workload; an installer may put a release or a namespace first, and a version last.
+    private init?(workload: String) {
+        let end = workload.range(ofVersion: "-v")
+        var rest = end.map { workload[..<$0] } ?? workload[...]
+        guard Self.lastWords.contains(String(rest.lastWord)) else { return nil }
+        while true {
+            if let program = Self.byName[String(rest)] {
+                self = program
+                return
+            }
+            guard let dash = rest.firstIndex(of: "-") else { return nil }
+            rest = rest[rest.index(after: dash)...]
+        }
+    }
+
+    fileprivate func places(_ pod: Pod) -> Bool { schedulerName == pod.schedulerName ?? "" }
+
+    fileprivate var isScheduler: Bool { schedulerName != nil }
+
+    func lifts(budgetsOf keeper: String) -> Bool { self.keeper == keeper }
+
+    fileprivate func makes(podsOf kind: String) -> Bool { kinds.contains(kind) }
+
+    fileprivate func attaches(_ volume: Volume) -> Bool {
+        guard let driver, let own = volume.driver else { return false }
+        return own.hasSuffix(driver)
+    }
+}
+
+extension StringProtocol {
+    fileprivate var firstWord: String { String(prefix { $0.isLetter || $0.isNumber }) }
+}
+
+extension Substring {
+    /// What stands behind the last dash.
+    fileprivate var lastWord: Substring {
+        utf8.lastIndex(of: UInt8(ascii: "-")).map { self[utf8.index(after: $0)...] } ?? self
+    }
+}
+
+extension String {
+    /// Where a last part begins that is a version, as in `operator-v0.45.0`.
+    fileprivate func range(ofVersion beginning: String) -> String.Index? {
+        guard let dash = utf8.lastIndex(of: UInt8(ascii: "-")), self[dash...].hasPrefix(beginning) else { return nil }
+        return self[dash...].dropFirst(beginning.count).first?.isNumber == true ? dash : nil
+    }
+}
+
+/// A helper program of which no pod is at work.
+package struct UnavailableComponent: Hashable, Sendable {
+    let program: ComponentRequiredForDrain
+    /// As `Deployment cnpg-system/cnpg-controller-manager has 0 replicas`.
+    package let why: LocalizableMessage
+    package let fix: LocalizableMessage
+
+    /// Why the pod, once evicted, would not run again; nil where it does not need this program.
+    func hindrance(to pod: Pod, with volumes: [Volume]) -> EvictionRisk? {
+        let loss: LocalizableMessage
+        if program.isScheduler {
+            guard program.places(pod) else { return nil }
+            loss = "no new pod gets a node"
+        } else if let kind = pod.owner?.kind, program.makes(podsOf: kind) {
+            loss = "nothing recreates pods of a \(kind)"
+        } else if let volume = volumes.first(where: program.attaches) {
+            loss = "nothing attaches the volume of \(volume.claim) to another node"
+        } else {
+            return nil
+        }
+        return .forbidden(why: "\(loss) at present, as \(why)", fix: fix)
+    }
+}
+
+extension Cluster {
+    /// Helper programs that the source shows, and of which no pod is healthy.
+    package var absentPrograms: [UnavailableComponent] { idlePrograms ?? findAbsentPrograms() }
+
+    /// Whether a pod of the operator is there, at work or not.
+    package func shows(operatorOf keeper: DisruptionBudget.ManagingOperator) -> Bool {
+        podRows.contains { row in
+            let first = pods[row.lowerBound]
+            let name = first.workload?.name ?? first.id.name
+            return ComponentRequiredForDrain(name, [])?.lifts(budgetsOf: keeper.name) == true
+        }
+    }
+
+    private func findAbsentPrograms() -> [UnavailableComponent] {
+        let schedulers = Set(podRows.compactMap { pods[$0.lowerBound].schedulerName })
+        var broken: [ComponentRequiredForDrain: Pod] = [:]
+        var atWork: Set<ComponentRequiredForDrain> = []
+        for row in podRows {
+            let first = pods[row.lowerBound]
+            let name = first.isMirror ? first.staticPodName : first.workload?.name ?? first.id.name
+            guard let program = ComponentRequiredForDrain(name, schedulers) else { continue }
+            for index in row where !pods[index].isFinished {
+                if pods[index].isHealthy {
+                    atWork.insert(program)
+                } else {
+                    broken[program] = broken[program] ?? pods[index]
+                }
+            }
+        }
+        var absent: [ComponentRequiredForDrain: UnavailableComponent] = [:]
+        for workload in workloads.values where workload.replicas == 0 {
+            guard let program = ComponentRequiredForDrain(workload.id.name, schedulers) else { continue }
+            absent[program] = UnavailableComponent(
+                program: program,
+                why: "\(workload.id) has 0 replicas",
+                fix: "scale \(workload.id) up first"
+            )
+        }
+        for (program, pod) in broken {
+            absent[program] = UnavailableComponent(
+                program: program,
+                why: "no pod of \(program.name) is Ready (\(pod.id))",
+                fix: "wait until \(pod.id) is Ready, and repair it if it does not get there"
+            )
+        }
+        return absent.filter { !atWork.contains($0.key) }.values.sorted { $0.program.name < $1.program.name }
+    }
+}
+
+extension Cluster {
+    /// Pods without which new ones do not start on their node, though the scheduler puts them there: the network's and those of
+    /// drivers of volumes. Only those that are not healthy on a Ready node, in order of node.
+    package var brokenAgents: [Pod] {
+        let agents = places { $0.isDaemon && $0.workload.map(ComponentRequiredForDrain.isAgent) ?? false }
+        return agents.map { pods[$0] }.filter { pod in
+            !pod.isHealthy && !pod.isFinished && pod.node.flatMap(node)?.ready == true
+        }.sorted { ($0.node ?? "", $0.id) < ($1.node ?? "", $1.id) }
+    }
+}
+
+extension ComponentRequiredForDrain {
+    fileprivate static func isAgent(_ workload: WorkloadID) -> Bool {
+        networks.contains { workload.name.hasPrefix($0) } || workload.name.split(separator: "-").contains("csi")
+    }
+
+    /// How the names of their DaemonSets begin.
+    private static let networks = [
+        "antrea-agent", "aws-node", "azure-cns", "calico-node", "canal", "cilium", "kindnet", "kube-flannel",
+        "kube-ovn-cni",
+        "kube-router", "ovnkube-node", "rke2-canal", "weave-net",
+    ]
+}
+
+extension Pod {
+    /// The scheduler that it asks for; nil for the one that every cluster has.
+    fileprivate var schedulerName: String? {
+        for case .scheduler(let name) in caveats { return name }
+        return nil
+    }
+
+    /// What its manifest calls it: the kubelet puts the node's name behind that.
+    fileprivate var staticPodName: String {
+        let end = node.map { "-\($0)" } ?? ""
+        return id.name.hasSuffix(end) ? String(id.name.dropLast(end.count)) : id.name
+    }
+}

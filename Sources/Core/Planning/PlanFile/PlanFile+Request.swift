@@ -1,0 +1,103 @@
+import ClusterModel
+
+/// `campaign`: `purpose` is `upgrade` (with `version`, perhaps `via`), `service` or `replace` (with `node`, perhaps `with`).
+struct PlanRequestEntry: Hashable, Codable {
+    var purpose: String
+    var version: String?
+    /// The patch of each minor on the way that has been named.
+    var via: [String]?
+    /// Workers go over minors though the distribution does not support it.
+    var skipsMinors: Bool?
+    var selector: SelectorEntry
+    var nodes: [String]?
+    /// Of a replacement: the node that leaves, and the one that takes its place.
+    var node: String?
+    var with: String?
+    var deleteNode: Bool?
+    /// Of a drain by hand: the node is uncordoned some day.
+    var awaitsUncordon: Bool?
+    var skippedNodes: [String]?
+    var step: TrialPhaseEntry?
+
+    /// `step`: a part of an upgrade with a way back: `trial`, `back` or `confirm`.
+    struct TrialPhaseEntry: Hashable, Codable {
+        var kind: String
+        var from: String
+        var to: String
+    }
+
+    init(_ campaign: PlanRequest) {
+        switch campaign.purpose {
+        case .service: purpose = "service"
+        case .upgrade(let target):
+            purpose = "upgrade"
+            version = "\(target)"
+        case .replace(let node, let with):
+            purpose = "replace"
+            self.node = node
+            self.with = with
+        }
+        selector = SelectorEntry(campaign.selector)
+        nodes = campaign.nodeNames
+        skippedNodes = campaign.skippedNodes.isEmpty ? nil : campaign.skippedNodes
+        deleteNode = campaign.deletesNode ? true : nil
+        awaitsUncordon = campaign.awaitsUncordon ? true : nil
+        step = campaign.step.map { TrialPhaseEntry(kind: $0.kind.rawValue, from: "\($0.from)", to: "\($0.to)") }
+        skipsMinors = campaign.skipsMinors ? true : nil
+        via = campaign.stops.isEmpty ? nil : campaign.stops.map { "\($0)" }
+    }
+
+    func campaign() throws(PlanFileError) -> PlanRequest {
+        var campaign = PlanRequest(
+            purpose: try readPurpose(),
+            selector: try selector.selector(at: "campaign.selector"),
+            nodeNames: nodes,
+            skippedNodes: skippedNodes ?? [],
+            stops: try readStops(),
+            deletesNode: deleteNode ?? false,
+            awaitsUncordon: awaitsUncordon ?? false
+        )
+        campaign.step = try readStep()
+        campaign.skipsMinors = skipsMinors ?? false
+        return campaign
+    }
+
+    private func readStep() throws(PlanFileError) -> TrialPhase? {
+        guard let step else { return nil }
+        guard let kind = TrialPhase.Kind(rawValue: step.kind) else {
+            throw .value(at: "campaign.step.kind", found: step.kind, expected: "trial, back or confirm")
+        }
+        guard let from = Version(step.from), let to = Version(step.to) else {
+            throw .value(at: "campaign.step", found: "\(step.from) to \(step.to)", expected: "versions as v1.36.2")
+        }
+        return TrialPhase(kind, from: from, to: to)
+    }
+
+    private func readStops() throws(PlanFileError) -> [Version] {
+        var stops: [Version] = []
+        for text in via ?? [] {
+            guard let stop = Version(text) else {
+                throw .value(at: "campaign.via", found: text, expected: "a version as v1.35.6")
+            }
+            stops.append(stop)
+        }
+        return stops
+    }
+
+    private func readPurpose() throws(PlanFileError) -> PlanRequest.PlanKind {
+        switch purpose {
+        case "service": return .service
+        case "upgrade":
+            guard let version, let target = Version(version) else {
+                throw .value(at: "campaign.version", found: version ?? "", expected: "a version as v1.36.2")
+            }
+            return .upgrade(to: target)
+        case "replace":
+            guard let node, !node.isEmpty else {
+                throw .value(at: "campaign.node", found: "", expected: "the name of a node")
+            }
+            return .replace(node: node, with: with)
+        default: throw .value(at: "campaign.purpose", found: purpose, expected: "upgrade, service or replace")
+        }
+    }
+}

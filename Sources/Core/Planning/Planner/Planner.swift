@@ -1,0 +1,282 @@
+package import ClusterModel
+
+/// Plans a whole campaign: an upgrade over several minors hop by hop, each on the cluster as the hops before leave it,
+/// anything else in one.
+package struct Planner: Sendable {
+    private let cluster: Cluster
+    private let ownCordons: [Waiver]
+    private let policy: MaintenancePolicy
+    private let campaign: PlanRequest
+    private let playbook: AttachedPlaybook?
+    private let createdAt: Instant
+    private let estimates: DurationEstimates
+    /// How many ways to search are tried at most, for each hop.
+    package var effort = HopPlanner.thorough
+    /// What the plan tells beside its waves.
+    package var detail = PlanDetail.everything
+    /// What the checks of the playbook have found, each about one node. An obstacle keeps its node in service.
+    package var machineFindings: [Finding] = []
+    /// See ``Planner/draftProof``.
+    var draftProof: PlanVerification?
+
+    /// - Parameters:
+    ///   - playbook: what a run does on each node; the plan carries it along.
+    ///   - createdAt: when the cluster was read.
+    ///   - run: whose cordons are no obstacle, as it lifts them itself; nil for a plan that no run has begun.
+    package init(
+        cluster: Cluster,
+        policy: MaintenancePolicy,
+        campaign: PlanRequest,
+        playbook: AttachedPlaybook? = nil,
+        createdAt: Instant,
+        estimates: DurationEstimates = DurationEstimates(),
+        run: String? = nil
+    ) {
+        ownCordons = policy.ownCordons(in: cluster)
+        self.cluster = campaign.foreseen(in: cluster).namingCordons(except: run, accepting: ownCordons)
+        self.policy = policy
+        self.campaign = campaign
+        self.playbook = playbook
+        self.createdAt = createdAt
+        self.estimates = estimates
+    }
+
+    /// Never fails: what cannot be planned is an obstacle among the plan's findings, and the rest is planned.
+    package func plan() -> Plan {
+        var plan = planWaves()
+        if detail < .everything { return plan }
+        plan.findings += StaleNodePoolAndWaiverCheck(
+            cluster: cluster,
+            campaign: campaign,
+            policy: policy,
+            at: createdAt
+        )
+        .findings(beside: plan.findings)
+        plan.findings += unnamedPatches(of: plan)
+        plan.findings += unseenNodes(of: plan)
+        plan.findings = plan.findings.inReadingOrder
+        plan.estimate = estimates.estimate(of: plan, in: cluster)
+        return plan
+    }
+
+    /// Only the machines tell how their kubelets were started.
+    private func unseenNodes(of plan: Plan) -> [Finding] {
+        guard let target = campaign.targetVersion else { return [] }
+        let raised = Set(plan.nodes).subtracting(cluster.evidence.seenNodes).filter { name in
+            cluster.node(name)?.kubeletVersion.map(target.isOfLaterMinor) ?? false
+        }
+        if raised.isEmpty { return [] }
+        return [
+            Finding(
+                rule: .missingKind,
+                severity: .note,
+                message: "the kubelets' own arguments and files were not looked at on \(raised.count, "node")",
+                fix: "plan on the live cluster with --ssh to have them checked, too"
+            )
+        ]
+    }
+
+    /// A playbook installs a version, and a minor is none.
+    private func unnamedPatches(of plan: Plan) -> [Finding] {
+        guard playbook != nil, let target = campaign.targetVersion else { return [] }
+        let minors = Set(plan.waves.compactMap(\.version)).filter { $0.patch == nil }
+        return minors.sorted().map { minor in
+            let way = minor == target ? "the plan goes to" : "the way to \(target) leads through"
+            let option = minor == target ? "--to" : "--through"
+            return Finding(
+                rule: .unnamedPatch,
+                severity: .warning,
+                message: "\(way) \(minor), and no patch of it is named for the playbook",
+                fix: "name it with \(option) \(minor.major).\(minor.minor).PATCH, unless the playbook knows by itself"
+            )
+        }
+    }
+
+    private func planWaves() -> Plan {
+        guard let target = campaign.targetVersion, let path = UpgradePath(of: campaign, in: cluster) else {
+            return planOnce()
+        }
+        return path.hops.count > 1 ? planHops(path.hops, to: target) : planOnce()
+    }
+
+    private func planOnce() -> Plan {
+        var plan = planner(for: campaign, policy, in: cluster).plan()
+        for index in plan.waves.indices { plan.waves[index].version = campaign.targetVersion }
+        return plan
+    }
+
+    private func planner(for campaign: PlanRequest, _ policy: MaintenancePolicy, in cluster: Cluster) -> HopPlanner {
+        var planner = HopPlanner(
+            cluster: cluster,
+            policy: policy,
+            campaign: campaign,
+            playbook: playbook,
+            createdAt: createdAt,
+            estimates: estimates
+        )
+        (planner.effort, planner.detail, planner.ownCordons) = (effort, detail, ownCordons)
+        planner.draftProof = draftProof
+        planner.machineFindings = machineFindings
+        return planner
+    }
+
+    /// A node either gets to the wanted version or stays where it is: those that could only go a part of the way are
+    /// left out, and the others planned again without them.
+    private func planHops(_ hops: [UpgradePath.VersionStep], to target: Version) -> Plan {
+        var progress = travel(hops, campaign)
+        let findings = progress.findings
+        var rest = campaign
+        while true {
+            let behind = progress.nodesLeftBehind(at: target)
+            if behind.isEmpty { break }
+            rest.skippedNodes += behind
+            progress = travel(UpgradePath(of: rest, in: cluster)?.hops ?? [], rest)
+        }
+        return Plan(
+            campaign: campaign,
+            policy: policy,
+            playbook: playbook,
+            createdAt: createdAt,
+            namesReplacedAt: cluster.namesReplacedAt,
+            waves: progress.waves,
+            findings: findings.withEffects(onlyOn: Set(progress.waves.flatMap(\.nodes))),
+            bounds: progress.bounds
+        )
+    }
+
+    private func travel(_ hops: [UpgradePath.VersionStep], _ campaign: PlanRequest) -> VersionStepPlanningState {
+        var progress = VersionStepPlanningState(cluster, policy)
+        for (index, hop) in hops.enumerated() {
+            let isLast = index == hops.count - 1
+            let stage = isLast ? campaign : PlanRequest(purpose: .upgrade(to: hop.version), nodeNames: hop.nodes)
+            var part = planner(for: stage, progress.policy, in: progress.state.cluster).plan()
+            for wave in part.waves.indices { part.waves[wave].version = hop.version }
+            progress.take(part, of: hop)
+        }
+        return progress
+    }
+}
+
+/// The hops that have been planned, and the cluster after them.
+private struct VersionStepPlanningState {
+    var state: ProjectedCluster
+    /// Its canary has the nodes that the hops so far have not watched yet.
+    var policy: MaintenancePolicy
+    var waves: [Wave] = []
+    private var found: [Finding] = []
+    /// A waiver that one hop does without may be needed by another: told is what all hops tell.
+    private var idleWaivers: Set<Finding>?
+    var bounds = PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
+    /// The first hop that did not get all of its control plane through; what comes after it only looks for obstacles.
+    private var halt: BlockedVersionStep?
+
+    private struct BlockedVersionStep {
+        var version: Version
+        /// The control-plane nodes that did not get there.
+        var nodes: [String]
+    }
+
+    init(_ cluster: Cluster, _ policy: MaintenancePolicy) {
+        state = ProjectedCluster(cluster, campaign: PlanRequest(purpose: .service))
+        self.policy = policy
+    }
+
+    mutating func take(_ part: Plan, of hop: UpgradePath.VersionStep) {
+        take(part.findings)
+        if let halt {
+            holdBack(hop, for: halt)
+        } else {
+            // Hops that move nothing leave the pods where every other plan does too.
+            let bound = VersionStepCostLowerBounds(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
+            for var wave in part.waves {
+                wave.number = waves.count + 1
+                waves.append(wave)
+                state.carryOut(wave)
+            }
+            add(bound.bounds)
+            countCanaries(in: part)
+            let planned = Set(part.nodes)
+            let left = hop.controlPlane.filter { !planned.contains($0) }
+            halt = left.isEmpty ? nil : BlockedVersionStep(version: hop.version, nodes: left)
+        }
+        guard halt != nil else { return }
+        // As if the hop had gone well, so that the later ones tell of their own obstacles only.
+        for name in hop.nodes { state.raise(name, to: hop.version) }
+    }
+
+    private mutating func countCanaries(in part: Plan) {
+        guard let canary = policy.canary else { return }
+        let watched = part.waves.filter(\.isCanary).flatMap(\.nodes).count
+        let missing = CanaryPolicy.missing(
+            of: canary.nodes,
+            after: watched,
+            maxOut: policy.nodesOut(of: state.cluster.nodes.count)
+        )
+        policy.canary = missing.map { CanaryPolicy(nodes: $0, soak: canary.soak) }
+    }
+
+    var findings: [Finding] { found + (idleWaivers ?? []) }
+
+    /// Nodes whose last wave is not the one to `target`.
+    func nodesLeftBehind(at target: Version) -> [String] {
+        var last: [String: Version] = [:]
+        for wave in waves {
+            for node in wave.nodes { last[node] = wave.version }
+        }
+        return last.filter { $0.value != target }.keys.sorted()
+    }
+
+    private mutating func take(_ more: [Finding]) {
+        let idle = Set(more.filter { $0.rule == .expiredWaiver })
+        idleWaivers = idleWaivers.map { $0.intersection(idle) } ?? idle
+        add(more.filter { $0.rule != .expiredWaiver })
+    }
+
+    /// Hops often meet the same obstacle; it is told once.
+    private mutating func add(_ more: [Finding]) {
+        for finding in more where !found.contains(where: { $0.isAbout(finding) }) { found.append(finding) }
+    }
+
+    private mutating func add(_ more: PlanCostLowerBounds) {
+        bounds.waves += more.waves
+        bounds.rounds += more.rounds
+        bounds.evictions += more.evictions
+    }
+
+    private mutating func holdBack(_ hop: UpgradePath.VersionStep, for halt: BlockedVersionStep) {
+        guard let first = halt.nodes.first else { return }
+        add(
+            hop.nodes.filter { $0 != first }.map { name in
+                var finding = Finding(
+                    rule: .controlPlaneFirst,
+                    severity: .obstacle,
+                    node: name,
+                    message: "\(name) cannot go to \(hop.version): control-plane node \(first) "
+                        + "cannot be upgraded to \(halt.version) yet",
+                    fix: "remove the obstacles of \(first) first"
+                )
+                finding.waitsFor = halt.nodes
+                return finding
+            }
+        )
+    }
+}
+
+/// What no plan for a hop can do with less of, wherever the hops before have left the pods.
+private struct VersionStepCostLowerBounds {
+    let bounds: PlanCostLowerBounds
+
+    init(_ part: Plan, in cluster: Cluster, isFirst: Bool) {
+        if isFirst {
+            bounds = part.bounds
+            return
+        }
+        let leaving = Set(part.nodes)
+        let isSpareless = cluster.nodes.allSatisfy { leaving.contains($0.name) || !$0.ready || $0.unschedulable }
+        let movable = cluster.pods.count { pod in
+            !pod.isFinished && !pod.terminating && pod.role.needsAnotherNode && pod.node.map(leaving.contains) == true
+        }
+        let waves = part.bounds.waves
+        bounds = PlanCostLowerBounds(waves: waves, rounds: waves, evictions: isSpareless ? movable : 0)
+    }
+}

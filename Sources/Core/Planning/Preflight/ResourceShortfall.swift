@@ -1,0 +1,57 @@
+import ClusterModel
+
+/// How far a pod is from fitting on the node where the least is missing.
+struct ResourceShortfall {
+    var node: Int
+    var resource: Int
+    var wanted: Int64
+    var missing: Int64
+
+    /// - Parameter free: what a node has of a resource.
+    static func least(
+        for pod: Int,
+        on nodes: [Int],
+        _ indexed: IndexedCluster,
+        free: (_ node: Int, _ resource: Int) -> Int64
+    ) -> ResourceShortfall? {
+        var best: (lack: Double, shortfall: ResourceShortfall)?
+        for node in nodes {
+            var worst: (lack: Double, shortfall: ResourceShortfall)?
+            for column in 0..<indexed.resources.count {
+                let wanted = indexed.requests[pod, column]
+                let missing = wanted - free(node, column)
+                if wanted <= 0 || missing <= 0 { continue }
+                let lack = Double(missing) * indexed.scale[column] + 1e-9
+                if lack > worst?.lack ?? 0 {
+                    worst = (lack, ResourceShortfall(node: node, resource: column, wanted: wanted, missing: missing))
+                }
+            }
+            guard let worst else { return nil }
+            if worst.lack < best?.lack ?? .infinity { best = worst }
+        }
+        return best?.shortfall
+    }
+
+    func text(_ indexed: IndexedCluster) -> LocalizableMessage {
+        let name = indexed.resources[resource]
+        return "it asks for \(ResourceQuantityFormatter.text(wanted, of: name)), and the best node, "
+            + "\(indexed.node(node).name), lacks \(ResourceQuantityFormatter.text(missing, of: name))"
+            + (indexed.limit(of: resource, on: [node]) ?? "")
+    }
+}
+
+extension IndexedCluster {
+    /// The driver of volumes for which a resource stands, if none of the nodes has it.
+    func missingDriver(_ resource: Int, on nodes: [Int]) -> Substring? {
+        let driver = ResourceFit.driver(ofResource: resources[resource])
+        return nodes.allSatisfy { capacity[$0, resource] == 0 } ? driver : nil
+    }
+
+    /// How many volumes of a driver nodes attach at most, where the resource stands for that.
+    func limit(of resource: Int, on nodes: [Int]) -> LocalizableMessage? {
+        guard ResourceFit.driver(ofResource: resources[resource]) != nil else { return nil }
+        let limits = nodes.map { capacity[$0, resource] }
+        guard let least = limits.min(), let most = limits.max() else { return nil }
+        return " (a node attaches at most \(least == most ? "\(least)" : "\(least) to \(most)"))"
+    }
+}

@@ -1,0 +1,184 @@
+import ClusterModel
+
+extension PlacementRules {
+    /// Each with the rule of its findings, in the order in which they are told. Budgets stand before rules between pods, of which
+    /// they make a deadlock.
+    static let told: [(rule: Finding.Rule, broken: PlacementRules)] = [
+        (.noRoom, .room), (.podAntiAffinity, .antiAffinity), (.topologySpread, .spread), (.budgetDeadlock, .rounds),
+        (.podAffinity, .affinity), (.hostPort, .ports), (.volume, .together), (.pinnedPod, .node),
+    ]
+
+    private static let all = told.reduce(into: PlacementRules()) { $0.formUnion($1.broken) }
+
+    var count: Int { rawValue.nonzeroBitCount }
+
+    /// The place of the first of them in that order.
+    var rank: Int { Self.told.firstIndex { contains($0.broken) } ?? Self.told.count }
+
+    /// One rule that prevents something by itself, else the few that do so together; nil where it is not possible without all of
+    /// them either.
+    static func preventing(_ isPossible: (PlacementRules) -> Bool) -> PlacementRules? {
+        if let one = told.first(where: { isPossible($0.broken) }) { return one.broken }
+        guard isPossible(all) else { return nil }
+        return told.reversed().reduce(all) { left, rule in
+            let fewer = left.subtracting(rule.broken)
+            return isPossible(fewer) ? fewer : left
+        }
+    }
+}
+
+/// Why pods of one node go to no other one, as things stand at some moment.
+struct UnschedulableDiagnosis {
+    private let context: PreflightContext
+    private let indexed: IndexedCluster
+    private let node: Int
+    private let state: SearchState
+    private(set) var found: [(pod: Int, reason: UnschedulableReason)] = []
+
+    /// - Parameter pods: that find no other place when the node leaves by itself.
+    init(_ context: PreflightContext, _ node: Int, _ pods: [Int], in state: inout SearchState) {
+        self.context = context
+        self.node = node
+        indexed = context.indexed
+        let broken = pods.isEmpty ? [:] : state.brokenRules(for: node)
+        let isOfBudgets = broken.values.contains { $0.contains(.affinity) }
+        let lone = isOfBudgets ? Set(state.unschedulable(of: node, without: .rounds)) : []
+        self.state = state
+        for pod in pods {
+            if let lasting = context.permanentReason(for: pod, on: node) {
+                found.append((pod, lasting))
+                continue
+            }
+            var rules = broken[pod] ?? .room
+            // All would find each other again if they could go at once.
+            if rules.contains(.affinity), !lone.contains(pod) { rules = .rounds }
+            for (rule, own) in PlacementRules.told where rules.contains(own) {
+                found += reasons(of: pod, rule).map { (pod, $0) }
+            }
+        }
+    }
+
+    /// Tells of one rule that keeps the pod here; none where it has no part in it.
+    func reasons(of pod: Int, _ rule: Finding.Rule) -> [UnschedulableReason] {
+        if rule == .pinnedPod { return context.permanentReason(for: pod, on: node).map { [$0] } ?? [] }
+        let (why, fix): (LocalizableMessage, LocalizableMessage) =
+            switch rule {
+            case .noRoom: lackOfRoom(pod)
+            case .podAntiAffinity: conflict(pod)
+            case .topologySpread: unevenness(pod)
+            case .podAffinity:
+                (
+                    "needs a pod beside it that no other node has after all waves that can be planned",
+                    "let more of those pods run elsewhere, or make the affinity a preferred one"
+                )
+            case .hostPort:
+                (
+                    "binds \(ports(of: pod)) of its node, which is taken on every other node it may run on",
+                    "add a node, or free the port on another one"
+                )
+            case .volume:
+                (
+                    "shares a volume that attaches to one node with pods that stay on another",
+                    "let one pod use the volume, or give it the access mode ReadWriteMany"
+                )
+            case _ where !state.relations.kind(of: pod).together.isEmpty:
+                (
+                    "shares a volume that attaches to one node with other pods there, and the budgets let them go only one "
+                        + "after another: the first one would wait for the volume, and the next one for the first",
+                    "allow as many evictions at once as there are such pods, or scale them down to one for the maintenance"
+                )
+            default:
+                (
+                    "can only move together with the pods it needs, and the budgets let them go only one after another",
+                    "allow as many evictions at once as there are such pods"
+                )
+            }
+        return [UnschedulableReason(rule: rule, why: why, fix: fix)]
+    }
+
+    private func ports(of pod: Int) -> String {
+        let ports = indexed.pod(pod).hostPorts.map { "\($0.protocol) \($0.port)" }
+        return "port \(ports.joined(separator: ", "))"
+    }
+
+    private func lackOfRoom(_ pod: Int) -> (LocalizableMessage, LocalizableMessage) {
+        let others = others(of: pod)
+        let lack = ResourceShortfall.least(for: pod, on: others, indexed) { node, resource in
+            state.free[node, resource] - indexed.reserve(of: resource, on: node, from: pod)
+        }
+        let count = state.podsOnNode[node].count - 1
+        let why: LocalizableMessage =
+            lack.map { ": \($0.text(indexed))\(reserve(of: $0, from: pod))" }
+            ?? " together with the \(count, "other \(context.wording.pod)") of \(context.nodeName(node))"
+            + (scarcity(on: others) ?? ", though it does alone")
+        return (
+            "fits on no other node after all waves that can be planned\(why)",
+            "add a node or free that much, and plan again"
+        )
+    }
+
+    /// For whom the scheduler keeps what is missing.
+    private func reserve(of lack: ResourceShortfall, from pod: Int) -> LocalizableMessage {
+        guard indexed.reserve(of: lack.resource, on: lack.node, from: pod) > 0 else { return "" }
+        let nominatedPods = indexed.standing.nominatedPods[lack.node, default: []].map(indexed.pod)
+        let names = nominatedPods.filter { $0.priority >= indexed.pod(pod).priority }.map { "\($0.id)" }
+        return " (the scheduler keeps room there for \(names.joined(separator: ", ")))"
+    }
+
+    /// A resource of which all other nodes together have too little for the node's pods.
+    private func scarcity(on others: [Int]) -> LocalizableMessage? {
+        for resource in indexed.resources.indices {
+            let wanted = state.podsOnNode[node].reduce(0) { $0 + indexed.requests[$1, resource] }
+            let free = others.reduce(0) { $0 + max(0, state.free[$1, resource]) }
+            if wanted <= free { continue }
+            let name = indexed.resources[resource]
+            return
+                ": they ask for \(ResourceQuantityFormatter.text(wanted, of: name)), and the other nodes have room for "
+                + "\(ResourceQuantityFormatter.text(free, of: name))\(indexed.limit(of: resource, on: others) ?? "")"
+        }
+        return nil
+    }
+
+    /// Where the pod may run; all open nodes for one that has been told to be kept from every one.
+    private func others(of pod: Int) -> [Int] {
+        let others = indexed.places.nodes(for: pod).filter { $0 != node }
+        return others.isEmpty ? indexed.isOpen.indices.filter { $0 != node && indexed.isOpen[$0] } : others
+    }
+
+    private func conflict(_ pod: Int) -> (LocalizableMessage, LocalizableMessage) {
+        var trial = state
+        trial.takeOut(node)
+        let others = others(of: pod)
+        let avoids = state.relations.kind(of: pod).avoids
+        let taken = others.filter { other in avoids.contains { trial.relations.count($0, at: other) > 0 } }
+        let example = taken.lazy.compactMap { state.neighbour(of: pod, near: $0, leaving: node) }.first
+        let which: LocalizableMessage =
+            example.map { ", as \(indexed.pod($0.pod).id) on \(context.nodeName($0.node))" } ?? ""
+        return (
+            "must not stand beside \(context.wording.pod)s that stand on \(taken.count) of the "
+                + "\(others.count, "other node") it may run on\(which)",
+            "add a node it may run on"
+                + (context.canScaleDown(workloadOf: pod) ? ", or scale the \(context.wording.pod)s down by one" : "")
+                + context.wording.joining
+        )
+    }
+
+    private func unevenness(_ pod: Int) -> (LocalizableMessage, LocalizableMessage) {
+        let spread = indexed.pod(pod).topologySpread.first
+        let lost = spread.flatMap { lostDomain(of: $0.topologyKey) }
+        let rule: LocalizableMessage = spread.map { "a skew of \($0.maxSkew) over \($0.topologyKey)" } ?? "its spread"
+        return (
+            "may stand on \(others(of: pod).count, "other node"), and each would break \(rule)"
+                + (lost.map { ", as \($0) counts as a place without any" } ?? ""),
+            (lost.map { "repair \($0), or delete its Node object if it is gone; or " } ?? "")
+                + "raise maxSkew, or let the spread be ScheduleAnyway for the maintenance"
+        )
+    }
+
+    /// A node that is down, and the only one of its place: a spread counts that place all the same.
+    private func lostDomain(of key: String) -> String? {
+        let nodes = indexed.cluster.nodes
+        let alive = Set(nodes.filter(\.ready).compactMap { $0.labels[key] })
+        return nodes.first { node in !node.ready && node.labels[key].map { !alive.contains($0) } ?? false }?.name
+    }
+}

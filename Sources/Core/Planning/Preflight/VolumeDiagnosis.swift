@@ -1,0 +1,77 @@
+import ClusterModel
+
+/// Why a pod's volumes let it run on no other node, if it is they that do.
+struct VolumeDiagnosis {
+    let explanation: (why: LocalizableMessage, fix: LocalizableMessage)?
+
+    init(_ indexed: IndexedCluster, _ pod: Pod, on index: Int) {
+        explanation = Self.explain(indexed, pod, on: index)
+    }
+
+    private static func explain(
+        _ indexed: IndexedCluster,
+        _ pod: Pod,
+        on index: Int
+    ) -> (LocalizableMessage, LocalizableMessage)? {
+        if pod.claims.isEmpty { return nil }
+        switch VolumeClaimCheck(indexed.cluster).problem(of: pod) {
+        case .missing(let claim):
+            return ("its claim \(claim) does not exist", "create the claim \(claim), or take it out of the pod")
+        case .unbound(let claim):
+            return ("its claim \(claim) is not bound to a volume", "look at the events of claim \(claim)")
+        case .taken(let claim):
+            return (
+                "its claim \(claim) is for one pod only, and another pod uses it",
+                "let only one pod use \(claim), or give it the access mode ReadWriteMany"
+            )
+        case nil: break
+        }
+        let nodes = indexed.cluster.nodes
+        let requirements = PodNodeRequirements(of: pod)
+        let others = nodes.indices.filter { $0 != index && indexed.isOpen[$0] && requirements.admit(nodes[$0]) }
+        let volumes = indexed.cluster.volumes(of: pod)
+        guard !others.isEmpty,
+            let tied = volumes.first(where: { volume in !others.contains { volume.allows(nodes[$0]) } })
+        else { return nil }
+        if tied.isLocal {
+            return (
+                "\(indexed.cluster.terms.volume) \(tied.claim) lies on \(nodes[index].name) itself, and none of "
+                    + "\(others.count, "other node") reaches it",
+                wayToLeave(tied.claim, indexed, pod, on: nodes[index].name)
+            )
+        }
+        if tied.binding == .waitsForPod {
+            return (
+                "its StorageClass makes the new volume for claim \(tied.claim) on none of "
+                    + "\(others.count, "other node") it may run on",
+                "add a node where the StorageClass makes volumes, or allow it more places"
+            )
+        }
+        return (
+            "\(indexed.cluster.terms.volume) \(tied.claim) can be reached from none of "
+                + "\(others.count, "other node") it may run on",
+            "add a node where the volume can be reached, or move its data"
+        )
+    }
+
+    /// Where each pod of an owner has a volume of its own, they may be copies of each other, as the members of a database are: the
+    /// next pod can then begin anew. Nobody needs that of a node that comes back.
+    private static func wayToLeave(
+        _ claim: ClaimID,
+        _ indexed: IndexedCluster,
+        _ pod: Pod,
+        on node: String
+    ) -> LocalizableMessage {
+        let hasFellows = indexed.cluster.pods.contains { other in
+            other.id != pod.id && other.id.namespace == pod.id.namespace && other.owner == pod.owner
+                && !other.isFinished && !other.claims.isEmpty && !other.claims.contains(claim.name)
+        }
+        guard !indexed.letsPodsWait, let owner = pod.owner, hasFellows else {
+            return "move the data to a volume that other nodes reach"
+        }
+        return
+            "if the other pods of \(owner.kind) \(owner.name) have the same data, cordon \(node) and run `kubectl -n "
+            + "\(claim.namespace) delete pvc/\(claim.name) pod/\(pod.id.name) --wait=false`: the next pod copies it to a new volume; "
+            + "if they do not, take a volume that other nodes reach"
+    }
+}

@@ -1,0 +1,139 @@
+/// What no plan for the same nodes can do with less of; every bound is a proof, none an estimate.
+///
+/// They are bounds of plans in which no other pods wait for their own node than those that may.
+struct PlanCostLowerBoundCalculator {
+    let bounds: PlanCostLowerBounds
+    /// Fewer evictions need more waves.
+    private let evictionsInFewestWaves: Int
+    /// Pods that may wait.
+    private let waits: Int
+
+    init(indexed: IndexedCluster, ledger: DisruptionBudgetLedger, task: DrainTask, podsWaitingForNode: Set<Int>) {
+        let nodes = task.nodes
+        let waves = max(
+            task.controlPlane.count + Self.workerWaves(indexed, task),
+            Self.roomWaves(indexed, nodes, podsWaitingForNode)
+        )
+        bounds = PlanCostLowerBounds(
+            waves: waves,
+            rounds: max(waves, Self.budgetRounds(indexed, ledger, nodes), Self.nodeRounds(indexed, ledger, task)),
+            evictions: Self.evictions(indexed, task, podsWaitingForNode, firstWorkers: 1)
+        )
+        let later = waves - task.controlPlane.count - 1
+        evictionsInFewestWaves = Self.evictions(
+            indexed,
+            task,
+            podsWaitingForNode,
+            firstWorkers: max(1, task.workers.count - later * task.limits.maxOut)
+        )
+        waits = podsWaitingForNode.count + indexed.fate.count { $0 == .mayWaitForNode }
+    }
+
+    /// Every pod moves once. Where there is no spare node, the first nodes that leave have only nodes to give their pods to that
+    /// leave later, so these pods move once more: those of the first node of the control plane, and those of the first worker
+    /// that no node of the control plane takes.
+    ///
+    /// - Parameter firstWorkers: how many workers leave first at least, all at the same time.
+    private static func evictions(
+        _ indexed: IndexedCluster,
+        _ task: DrainTask,
+        _ podsWaitingForNode: Set<Int>,
+        firstWorkers: Int
+    ) -> Int {
+        let once = task.nodes.reduce(0) { $0 + indexed.evictablePods[$1].count }
+        let planned = Set(task.nodes)
+        let isSpareless = indexed.isOpen.indices.allSatisfy { !indexed.isOpen[$0] || planned.contains($0) }
+        if !isSpareless || !task.returnsNodes { return once }
+        func fewestMovedAgain(by count: Int, of nodes: [Int], besides settled: [Int]) -> Int {
+            let counts = nodes.map { node in
+                indexed.evictablePods[node].count { pod in
+                    indexed.fate[pod] == .moves && !podsWaitingForNode.contains(pod)
+                        && !settled.contains { indexed.places.admits(pod, on: $0) }
+                }
+            }
+            return counts.sorted().prefix(count).reduce(0, +)
+        }
+        return once + fewestMovedAgain(by: 1, of: task.controlPlane, besides: [])
+            + fewestMovedAgain(by: firstWorkers, of: task.workers, besides: task.controlPlane)
+    }
+
+    func areMet(by draft: PlanDraft) -> Bool {
+        let (left, waves, rounds, evictions) = (draft.left.count, draft.waves.count, draft.rounds, draft.evictions)
+        return left == 0 && draft.waits <= waits && waves <= bounds.waves && rounds <= bounds.rounds
+            && evictions <= evictionsInFewestWaves && draft.early == 0
+    }
+
+    /// So near that a big cluster is not searched again for what is left to win.
+    func areNearlyMet(by draft: PlanDraft) -> Bool {
+        let (left, waves, rounds, evictions) = (draft.left.count, draft.waves.count, draft.rounds, draft.evictions)
+        return left == 0 && waves <= bounds.waves && rounds <= bounds.rounds + 1 + bounds.rounds / 40
+            && evictions <= evictionsInFewestWaves + evictionsInFewestWaves / (evictions > 50_000 ? 50 : 1000)
+    }
+
+    private static func workerWaves(_ indexed: IndexedCluster, _ task: DrainTask) -> Int {
+        func waves(_ count: Int, _ limit: Int) -> Int { count / limit + (count % limit == 0 ? 0 : 1) }
+        var most = waves(task.workers.count, task.limits.maxOut)
+        if task.limits.oneZoneAtATime {
+            var zones: [Int: Int] = [:]
+            for node in task.workers { zones[indexed.zone[node], default: 0] += 1 }
+            most = zones.values.reduce(0) { $0 + waves($1, task.limits.maxOut) }
+        }
+        if let canary = task.canary, !task.workers.isEmpty {
+            most = max(most, 1 + waves(max(0, task.workers.count - max(1, canary)), task.limits.maxOut))
+        }
+        let workers = Set(task.workers)
+        for group in task.limits.groups {
+            most = max(most, waves(group.nodes.count { workers.contains($0) }, group.limit))
+        }
+        return most
+    }
+
+    /// A pod is evicted at least once, and r rounds let go r times what a budget allows.
+    private static func budgetRounds(_ indexed: IndexedCluster, _ ledger: DisruptionBudgetLedger, _ nodes: [Int]) -> Int
+    {
+        var counts: [Int: Int] = [:]
+        for pod in nodes.lazy.flatMap({ indexed.evictablePods[$0] }) {
+            ledger.forEachLimit(of: pod) { counts[$0, default: 0] += 1 }
+        }
+        return counts.reduce(0) { max($0, ledger.limits[$1.key].rounds(for: $1.value) ?? 0) }
+    }
+
+    /// A wave has as many rounds as its neediest node, which is no less than its nodes need on average.
+    private static func nodeRounds(
+        _ indexed: IndexedCluster,
+        _ ledger: DisruptionBudgetLedger,
+        _ task: DrainTask
+    ) -> Int {
+        let sum = task.nodes.reduce(0) { sum, node in
+            var evictions: [Int: Int] = [:]
+            for pod in indexed.evictablePods[node] { ledger.forEachLimit(of: pod) { evictions[$0, default: 0] += 1 } }
+            return sum + evictions.reduce(1) { max($0, ledger.limits[$1.key].rounds(for: $1.value) ?? 1) }
+        }
+        return (sum + task.limits.maxOut - 1) / task.limits.maxOut
+    }
+
+    /// What is out in a wave has to fit into what is free in all.
+    ///
+    /// Counts the nodes that pods may come to or leave. Holds for resources of which no such node is overdrawn.
+    private static func roomWaves(_ indexed: IndexedCluster, _ nodes: [Int], _ podsWaitingForNode: Set<Int>) -> Int {
+        let planned = Set(nodes)
+        let all = indexed.isOpen.indices.filter { indexed.isOpen[$0] || planned.contains($0) }
+        return (0..<indexed.resources.count).reduce(nodes.isEmpty ? 0 : 1) { most, column in
+            // Pods that come to share a node may share volumes there.
+            if ResourceFit.driver(ofResource: indexed.resources[column]) != nil { return most }
+            var leaving: Int64 = 0
+            var free: Int64 = 0
+            for node in all {
+                let offer = max(0, indexed.capacity[node, column] - indexed.fixed[node, column])
+                let moving = indexed.evictablePods[node].reduce(0) { sum, pod in
+                    podsWaitingForNode.contains(pod) || indexed.fate[pod] != .moves
+                        ? sum : sum + min(indexed.requests[pod, column], indexed.held[pod, column])
+                }
+                if moving > offer { return most }
+                free += offer - moving
+                if planned.contains(node) { leaving += offer }
+            }
+            return free > 0 ? max(most, Int((leaving + free - 1) / free)) : most
+        }
+    }
+}

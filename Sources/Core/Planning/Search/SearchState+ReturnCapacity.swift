@@ -1,0 +1,33 @@
+import ClusterModel
+
+/// Pods that wait for several nodes of a wave: the first node that is back may take any of them, not only its own.
+extension SearchState {
+    /// Whether every pod that waits finds room in the end, in any order in which the nodes come back.
+    func keepsRoomForReturns(of pods: [Int]) -> Bool {
+        // A closure over `self` would copy the whole state for each pod.
+        let (indexed, home, place) = (self.indexed, self.at, self.target)
+        let waiting = pods.filter { place[$0] == home[$0] }
+        let homes = Set(waiting.map { home[$0] })
+        if homes.count < 2 { return true }
+        return homes.allSatisfy { node in
+            let rivals = indexed.pods(among: waiting, takenBackBy: node)
+            return indexed.canEverHold(node, rivals)
+                || indexed.areInterchangeable(rivals, on: Set(rivals.map { home[$0] }))
+        }
+    }
+}
+
+extension IndexedCluster {
+    /// Whether each of the pods may stand on all these nodes, and asks for the same: then nobody is left over.
+    fileprivate func areInterchangeable(_ pods: [Int], on nodes: Set<Int>) -> Bool {
+        pods.allSatisfy { pod in resources.indices.allSatisfy { requests[pod, $0] == requests[pods[0], $0] } }
+            && nodes.allSatisfy { self.pods(among: pods, takenBackBy: $0).count == pods.count }
+    }
+
+    /// Asked for many pods and nodes, so the table of places answers for each node whose return changes nothing.
+    fileprivate func pods(among pods: [Int], takenBackBy node: Int) -> [Int] {
+        let isAsNow = isOpen[node] && !cluster.nodes[node].taints.contains(where: \.tellsOfState)
+        if isAsNow { return pods.filter { places.admits($0, on: node) } }
+        return pods.filter { places.admits($0, onReturnOf: cluster.nodes[node]) }
+    }
+}

@@ -1,0 +1,44 @@
+import ClusterModel
+
+/// The claims of pods, and what is wrong with them.
+struct VolumeClaimCheck {
+    enum Problem: Hashable {
+        case missing(ClaimID)
+        case unbound(ClaimID)
+        /// Another pod uses a volume that is for one pod only.
+        case taken(ClaimID)
+    }
+
+    private let cluster: Cluster
+    private let isKnown: Bool
+    /// How many unfinished pods use a claim that is for one pod.
+    private var users: [ClaimID: Int] = [:]
+
+    init(_ cluster: Cluster) {
+        self.cluster = cluster
+        isKnown = !cluster.missingKinds.contains(.volumes)
+        guard cluster.volumes.values.contains(where: \.isForOnePod) else { return }
+        for pod in cluster.places(whereTraits: { !$0.claims.isEmpty }).map({ cluster.pods[$0] }) where !pod.isFinished {
+            for claim in Self.claims(of: pod) where cluster.volumes[claim]?.isForOnePod == true {
+                users[claim, default: 0] += 1
+            }
+        }
+    }
+
+    /// Why a pod with these claims can be scheduled nowhere, if so.
+    func problem(of pod: Pod) -> Problem? {
+        for claim in Self.claims(of: pod) {
+            guard let volume = cluster.volumes[claim] else {
+                if isKnown { return .missing(claim) }
+                continue
+            }
+            if volume.binding == .unbound { return .unbound(claim) }
+            if users[claim, default: 0] > 1 { return .taken(claim) }
+        }
+        return nil
+    }
+
+    private static func claims(of pod: Pod) -> [ClaimID] {
+        Set(pod.claims).sorted().map { ClaimID(namespace: pod.id.namespace, name: $0) }
+    }
+}

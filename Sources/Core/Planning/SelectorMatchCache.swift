@@ -1,0 +1,19 @@
+import ClusterModel
+
+/// What selects a pod, looked up once for all replicas that stand side by side in the order of names.
+///
+/// Selectors see a pod's namespace and labels; budgets also whether its successor starts first.
+struct SelectorMatchCache {
+    private var last: (pod: Pod, selecting: [Int])?
+
+    mutating func selecting(_ pod: Pod, _ lookUp: (Pod) -> [Int]) -> [Int] {
+        if let last, last.pod.isKnownTwin(of: pod) || Self.areAlike(last.pod, pod) { return last.selecting }
+        let selecting = lookUp(pod)
+        last = (pod, selecting)
+        return selecting
+    }
+
+    private static func areAlike(_ one: Pod, _ other: Pod) -> Bool {
+        one.labels == other.labels && one.id.namespace == other.id.namespace && one.startsFirst == other.startsFirst
+    }
+}

@@ -1,0 +1,41 @@
+/// Effects that were given out and have no outcome yet, at hand by node: a big wave asks for them all the time.
+struct InFlightEffects: Sendable {
+    private var onNodes: [String: Set<RunEffect>] = [:]
+    private var others: Set<RunEffect> = []
+
+    var isEmpty: Bool { onNodes.isEmpty && others.isEmpty }
+    /// What is being done to any node.
+    var onAnyNode: some Sequence<RunEffect> { onNodes.values.joined() }
+
+    /// What is being done to none.
+    var onNoNode: [RunEffect] { Array(others) }
+
+    func contains(_ effect: RunEffect) -> Bool {
+        effect.node.map { onNodes[$0]?.contains(effect) ?? false } ?? others.contains(effect)
+    }
+
+    func contains(where holds: (RunEffect) -> Bool) -> Bool {
+        others.contains(where: holds) || onNodes.values.contains { $0.contains(where: holds) }
+    }
+
+    /// What is being done to the node.
+    func effects(on node: String) -> Set<RunEffect> { onNodes[node, default: []] }
+
+    mutating func insert(_ effect: RunEffect) {
+        if let node = effect.node { onNodes[node, default: []].insert(effect) } else { others.insert(effect) }
+    }
+
+    mutating func remove(_ effect: RunEffect) {
+        if let node = effect.node { onNodes[node]?.remove(effect) } else { others.remove(effect) }
+    }
+
+    mutating func remove(where isOver: (RunEffect) -> Bool) { others = others.filter { !isOver($0) } }
+
+    mutating func remove(answeredBy event: RunEvent) {
+        others.remove(.record(event))
+        if others.contains(where: { $0.isAnswered(by: event) }) { remove { $0.isAnswered(by: event) } }
+        guard let node = event.node, let present = onNodes[node] else { return }
+        let left = present.filter { !$0.isAnswered(by: event) }
+        onNodes[node] = left.isEmpty ? nil : left
+    }
+}

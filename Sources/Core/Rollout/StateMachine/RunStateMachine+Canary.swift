@@ -1,0 +1,60 @@
+import ClusterModel
+import Planning
+
+/// The canary: no wider wave starts before that many nodes were maintained and watched.
+extension RunStateMachine {
+    /// Nodes that were skipped or have failed tell nothing about the maintenance.
+    func maintainedNodes(of wave: Wave) -> [String] {
+        wave.nodes.filter { [.returned, .recovered].contains(nodes[$0]?.phase) }
+    }
+
+    /// Puts a new canary wave first if the planned one has maintained too few nodes, or was lost in a new plan.
+    ///
+    /// - Returns: nil if the wave may start.
+    func replaceCanary(before wave: Wave, _ view: LiveCluster) -> [RunEffect]? {
+        guard let size = canarySizes[wave.version], !hasBegun(wave) else { return nil }
+        let past = outline.waves.prefix(waveIndex).filter { $0.version == wave.version }.drop { !$0.isCanary }
+        let missing = size - past.flatMap(maintainedNodes).count
+        var waves = Array(outline.waves.dropFirst(waveIndex))
+        let coming = waves.prefix { $0.version == wave.version }
+        guard missing > 0, !coming.contains(where: \.isCanary), !raisesControlPlane(wave) else { return nil }
+        func candidates(_ wave: Wave) -> [String] {
+            wave.nodes.filter { ![.skipped, .failed].contains(nodes[$0]?.phase) }
+        }
+        let controlPlane = view.picture.controlPlane
+        // The nodes come from one wave, because the plan has proven that they can leave together.
+        guard let source = coming.first(where: { candidates($0).contains { !controlPlane.contains($0) } }) else {
+            return nil
+        }
+        let canary = Array(candidates(source).filter { !controlPlane.contains($0) }.prefix(missing))
+        for index in coming.indices { waves[index].nodes.removeAll(where: canary.contains) }
+        let version = wave.version.map { "\($0)" }
+        let first = PlannedWave(rounds: source.rounds, nodes: canary, version: version, isCanary: true)
+        let reason = "the canary lacks \(missing.counted("maintained node")), so \(canary.joined(separator: ", ")) go"
+        let rest = waves.filter { !$0.nodes.isEmpty }.map(PlannedWave.init)
+        return [.record(.replanned(reason: "\(reason)\(canary.count == 1 ? "es" : "") first", waves: [first] + rest))]
+    }
+
+    /// Nil once the canary has been watched long enough and the cluster is as well as before it.
+    mutating func soak(until end: Instant, _ view: LiveCluster) -> [RunEffect]? {
+        guard let trouble = canaryTrouble(in: view) else {
+            waitingSince = nil
+            if now >= end { return nil }
+            let reason = "the canary is watched for \(DurationFormatter.text(outline.soak)) before the others start"
+            return (holding == reason ? [] : [.record(.held(reason: reason))]) + [.wake(at: end)]
+        }
+        let began = waitingSince ?? now
+        waitingSince = began
+        let limit = gaps.end(of: outline.deadlines.recover, since: began)
+        if now > limit { return [.record(.halted(reason: "the canary wave did not hold: \(trouble)"))] }
+        return [.wake(at: limit + .milliseconds(1))]
+    }
+
+    func canaryTrouble(in view: LiveCluster) -> String? {
+        let canary = outline.waves[..<waveIndex].last.map(maintainedNodes) ?? []
+        if outline.returnsNodes, let node = canary.first(where: { view.node($0)?.ready != true }) {
+            return "\(node) is not Ready"
+        }
+        return shortfall(in: view).map(Self.text)
+    }
+}

@@ -1,0 +1,92 @@
+package import ClusterModel
+import Planning
+
+/// Whose a node is that the run had: somebody may give it back, or take it, at any time.
+extension RunStateMachine {
+    /// A node that an earlier process of the run has half done, and that is no longer as this run had left it, is somebody
+    /// else's by now. Only the first look after that process tells, and a host that is down says nothing.
+    mutating func claimNodes() {
+        // Its cordons had been answered: what is open now was opened since, perhaps by its own last request.
+        closed.formUnion(unclaimed)
+        defer { unclaimed = [] }
+        for node in unclaimed {
+            guard let progress = nodes[node], progress.isCordoned, !progress.isUntouched, outline.returnsNodes,
+                [.draining, .servicing].contains(progress.failure?.phase ?? progress.phase),
+                let seen = view?.node(node), seen.ready, !isOwn(seen), !isWaived(node),
+                !hasAcceptedCordon(seen)
+            else { continue }
+            let steps = outline.steps[node, default: []].count
+            let owner = seen.unschedulable ? seen.cordonOwner ?? "" : nil
+            taken[node] = SkipReason.taken(by: owner, progress.stepsDone, of: steps)
+        }
+    }
+
+    /// - Returns: nil where all nodes that the run had are still its own.
+    func skipsOfTaken() -> [RunEffect]? {
+        taken.isEmpty
+            ? nil : taken.sorted { $0.key < $1.key }.map { .record(.skipped(node: $0.key, because: $0.value)) }
+    }
+
+    /// It is cordoned, and this run did it.
+    package func isOwn(_ node: Node) -> Bool {
+        node.unschedulable && (node.cordonOwner.map { $0 == outline.run ?? $0 } ?? false)
+    }
+
+    /// True if a valid `foreign-cordon` or `foreign-work` waiver accepts any cordon or hold of this node.
+    package func isWaived(_ node: String) -> Bool {
+        outline.waivers.contains {
+            [.foreignCordon, .foreignWork].contains($0.rule) && $0.subject == node && now < $0.expires
+                && $0.cordonOwner == nil
+        }
+    }
+
+    /// True if a valid waiver accepts the cordon that `owner` has on this node.
+    package func acceptsCordon(of node: String, by owner: String?) -> Bool {
+        isWaived(node) || outline.waivers.contains { $0.isForCordon(of: node, by: owner) && now < $0.expires }
+    }
+
+    /// True if the node is cordoned, and a valid waiver accepts that cordon.
+    package func hasAcceptedCordon(_ node: Node) -> Bool {
+        node.unschedulable && acceptsCordon(of: node.name, by: node.cordonOwner)
+    }
+
+    /// Notes which nodes of the run the cluster has shown closed: only those can have been opened since.
+    mutating func watchCordons() {
+        for node in nodes.keys { watchCordon(node) }
+    }
+
+    mutating func watchCordon(_ node: String) {
+        if nodes[node]?.isCordoned == true, view?.node(node)?.unschedulable == true { closed.insert(node) }
+    }
+
+    /// No pod is evicted from a node that takes new ones: it is cordoned again first. Whoever gives it back a second time
+    /// means it.
+    ///
+    /// - Returns: nil where it is closed.
+    func closeAgain(_ node: String, _ progress: NodeProgress, _ view: LiveCluster) -> [RunEffect]? {
+        guard closed.contains(node), view.node(node)?.unschedulable == false else { return nil }
+        if isTouching(node) { return [] }
+        if progress.reopenings == 0 { return [.cordon(node: node)] }
+        let steps = outline.steps[node, default: []].count
+        return [.record(.skipped(node: node, because: .taken(by: nil, progress.stepsDone, of: steps)))]
+    }
+
+    /// Nodes that an earlier process had begun to empty go back to service while nothing proves that they may leave.
+    ///
+    /// - Parameter start: what is done so that the wave can begin.
+    func returnsUnproven(while start: [RunEffect]) -> [RunEffect] {
+        let present = Set(wave?.nodes ?? [])
+        let isBeingProven = (start + inFlight.onNoNode).contains(where: \.leadsToProof)
+        return nodes.filter { $0.value.needsProof && !(isBeingProven && present.contains($0.key)) }.map(\.key).sorted()
+            .filter { !isTouching($0) }.map { .uncordon(node: $0) }
+    }
+}
+
+extension RunEffect {
+    fileprivate var leadsToProof: Bool {
+        switch self {
+        case .prove, .record(.skipped), .record(.waveFinished): true
+        default: false
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package import ClusterModel
+import Planning
+
+/// What a run or one of its nodes waits for, in words that name it.
+package struct WaitDescription: Hashable, Sendable, Codable {
+    package var reason: String
+    package var since: Instant
+    /// When the run gives up on it; nil where it does not.
+    package var until: Instant?
+
+    package init(_ reason: String, since: Instant, until: Instant? = nil) {
+        (self.reason, self.since, self.until) = (reason, since, until)
+    }
+}
+
+extension RunStateMachine {
+    /// What keeps the node from its next phase; nil where it waits for its wave, or nothing more is to be done.
+    package func wait(of node: String) -> WaitDescription? {
+        guard conclusion == nil, let progress = nodes[node], let view else { return nil }
+        switch progress.phase {
+        case .waiting, .recovered, .skipped: return nil
+        case .admitted, .draining: return drainWait(node, progress, view)
+        case .servicing:
+            let steps = outline.steps[node, default: []]
+            guard progress.stepsDone < steps.count else { return nil }
+            if progress.awaitsService, !isPerforming(on: node) {
+                if let startBlock { return startBlock }
+                if isFirstPodExpected(view) {
+                    return WaitDescription("its pods have to get a node first", since: progress.since)
+                }
+                if placesForService(view) <= 0 {
+                    return WaitDescription("another node has to return first", since: progress.since)
+                }
+            }
+            let name = "step \(progress.stepsDone + 1) of \(steps.count), \u{201C}\(steps[progress.stepsDone])\u{201D}"
+            return WaitDescription(
+                progress.rebootedFrom == nil ? name : "\(name): the machine reboots",
+                since: progress.since
+            )
+        case .verifying:
+            return returnGap(of: node, view).map {
+                WaitDescription($0.text(), since: progress.since, until: verificationDeadline(progress))
+            }
+        case .returning:
+            let closed = outline.gates.nodes.first { !openGates.contains(GateAtRunPoint(gate: $0, place: .node(node))) }
+            return WaitDescription(closed.map { "gate \u{201C}\($0)\u{201D}" } ?? "its uncordon", since: progress.since)
+        case .returned: return returnedWait(node, progress, view)
+        case .failed: return isTouching(node) ? WaitDescription("its steps are taken back", since: progress.since) : nil
+        }
+    }
+
+    /// What keeps the present wave from its start, or from its end: a node that is lost again, or missing pods once all
+    /// nodes are back. Nil where its nodes are at work.
+    package func wait() -> WaitDescription? {
+        guard conclusion == nil, let wave, let view else { return nil }
+        if opening == nil, let startBlock { return startBlock }
+        let began = waitingSince ?? workedAt ?? now
+        if let node = beingPrepared.first {
+            let others = beingPrepared.count > 1 ? " and \((beingPrepared.count - 1).counted("other node"))" : ""
+            return WaitDescription("\(node)\(others): the preparation of the playbook has to end", since: began)
+        }
+        if soakEnd != nil, let trouble = canaryTrouble(in: view) {
+            let limit = gaps.end(of: outline.deadlines.recover, since: began)
+            return WaitDescription("the canary wave does not hold: \(trouble)", since: began, until: limit)
+        }
+        guard isAdmitted else {
+            return holding.map { WaitDescription($0, since: began) }
+                ?? doubt.map {
+                    WaitDescription("wave \(wave.number) cannot start yet: \($0)", since: began, until: proofDeadline)
+                }
+        }
+        guard wave.nodes.allSatisfy({ isThrough($0) }), let short = lastingShortfall(in: view) else { return nil }
+        let back = wave.nodes.compactMap { nodes[$0]?.since }.max() ?? began
+        return WaitDescription(
+            Self.text(short),
+            since: back,
+            until: gaps.end(of: outline.deadlines.recover, since: back)
+        )
+    }
+
+    static func text(_ short: MissingReplicas) -> String {
+        "\(short.workload) has only \(short.healthy) of \(short.wanted) pods healthy"
+    }
+
+    private var beingPrepared: [String] {
+        inFlight.onAnyNode.compactMap { if case .prepare(let node) = $0 { node } else { nil } }.sorted()
+    }
+
+    private func drainWait(_ node: String, _ progress: NodeProgress, _ view: LiveCluster) -> WaitDescription {
+        let deadline = drainDeadline(progress)
+        func wait(_ reason: String, since: Instant? = nil) -> WaitDescription {
+            WaitDescription(reason, since: since ?? progress.since, until: deadline)
+        }
+        if !progress.isCordoned { return wait("its cordon") }
+        let pods = view.pods(on: node).filter { $0.isEvictable && !staysWithNode($0) }
+        let present = Set(pods.map(\.uid))
+        if let (uid, since) = progress.leavingSince.filter({ present.contains($0.key) }).min(by: { $0.value < $1.value }
+        ),
+            let pod = progress.leaving[uid]
+        {
+            return wait("\(pod) is ending", since: since)
+        }
+        let refused = pods.compactMap { pod in progress.refusedSince[pod.uid].map { (pod: pod, since: $0) } }
+        if let (pod, since) = refused.min(by: { $0.since < $1.since }) {
+            return wait("\(pod.id): \(progress.refusals[pod.uid] ?? "its eviction is refused")", since: since)
+        }
+        if !pods.isEmpty, let startBlock { return startBlock }
+        if let pod = pods.first { return wait(obstacle(to: pod, progress, view)) }
+        if let other = wave?.nodes.first(where: { nodes[$0]?.phase == .admitted && nodes[$0]?.isCordoned == false }) {
+            return wait("\(other) has to be cordoned first")
+        }
+        if let volumes = volumesToDetach(from: node, view) {
+            return wait("\(volumes.counted("volume")) to be detached")
+        }
+        if let pod = view.pods(on: node).first(where: staysWithNode) {
+            return wait("\(pod.id) has come back, and must stay up for now")
+        }
+        if !outline.returnsNodes, let short = shortfall(in: view, nodesAreOut: true) { return wait(Self.text(short)) }
+        return wait("its last pods")
+    }
+
+    /// Why the run does not ask for the pod's eviction now.
+    private func obstacle(to pod: Pod, _ progress: NodeProgress, _ view: LiveCluster) -> String {
+        if pod.isBatch, let end = jobsEnd(for: progress), now < end {
+            return "\(pod.id) belongs to a Job, which may run for another \(DurationFormatter.text(end.since(now)))"
+        }
+        if pod.isBatch, outline.jobs == .never { return "\(pod.id) belongs to a Job, which is never evicted" }
+        if let budget = view.budgets(of: pod).first { return "\(pod.id): PDB \(budget.id) allows no eviction now" }
+        return pod.workload.map { "\(pod.id): too few pods of \($0) are healthy" } ?? "\(pod.id) has to leave"
+    }
+
+    /// The wave goes on without the node once the workloads of its pods are healthy again.
+    private func returnedWait(_ node: String, _ progress: NodeProgress, _ view: LiveCluster) -> WaitDescription? {
+        if let since = lostSince[node] { return WaitDescription("not Ready again", since: since) }
+        let workloads = carried[node] ?? []
+        let missing = workloads.sorted().lazy.compactMap {
+            self.shortfall(of: $0, in: view, nodesAreOut: !outline.returnsNodes)
+        }
+        let limit = gaps.end(of: outline.deadlines.recover, since: progress.since)
+        return missing.first.map { WaitDescription(Self.text($0), since: progress.since, until: limit) }
+    }
+}

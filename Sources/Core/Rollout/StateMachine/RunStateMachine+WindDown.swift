@@ -1,0 +1,155 @@
+import ClusterModel
+import Planning
+
+/// Deadlines, and the way to a safe halt.
+extension RunStateMachine {
+    /// Nodes of the wave that took longer than they may, as failures; none while the cluster cannot be seen.
+    func overdue(in wave: Wave) -> [RunEffect] {
+        guard let view else { return [] }
+        if let late = lateRecovery(of: wave) { return [late] }
+        return wave.nodes.compactMap { node in
+            guard let progress = nodes[node], let reason = lateness(of: node, progress, view) else { return nil }
+            if progress.phase == .verifying, view.node(node) == nil {
+                return .record(.skipped(node: node, reason: reason))
+            }
+            return .record(.nodeFailed(node: node, phase: progress.phase, reason: reason))
+        }
+    }
+
+    private func lateness(of node: String, _ progress: NodeProgress, _ view: LiveCluster) -> String? {
+        switch progress.phase {
+        case .admitted, .draining:
+            if now > drainDeadline(progress) { return drainObstacle(on: node, progress) }
+            return overduePod(progress)
+        case .verifying where now > verificationDeadline(progress):
+            // What is well by now is not late, whatever the clock says.
+            let gap = returnGap(of: node, view)
+            if case .staleReady = gap { return nil }
+            // The probe pod may have been created only now, so it gets the time that a slow one has.
+            if case .probePod = gap, now < probeDeadline(of: node, progress) { return nil }
+            return gap?.text(after: outline.deadlines.nodeReady)
+        default: return nil
+        }
+    }
+
+    private func overduePod(_ progress: NodeProgress) -> String? {
+        guard let limit = outline.deadlines.pod else { return nil }
+        let late = progress.leavingSince.filter { now > gaps.end(of: limit, since: $0.value) }
+            .compactMap { progress.leaving[$0.key] }
+        return late.min().map { "\($0) is still there \(DurationFormatter.text(limit)) after it was told to go" }
+    }
+
+    /// Jobs that are waited for have their own time on top.
+    func drainDeadline(_ progress: NodeProgress) -> Instant {
+        gaps.end(of: outline.deadlines.drain, since: jobsEnd(for: progress) ?? progress.since)
+    }
+
+    func verificationDeadline(_ progress: NodeProgress) -> Instant {
+        gaps.end(of: outline.deadlines.nodeReady, since: progress.since)
+    }
+
+    private func probeDeadline(of node: String, _ progress: NodeProgress) -> Instant {
+        let limit = min(Self.slowProbe, outline.deadlines.nodeReady)
+        return gaps.end(of: limit, since: podChecks.probes[node]?.since ?? verificationDeadline(progress))
+    }
+
+    private func drainObstacle(on node: String, _ progress: NodeProgress) -> String {
+        let present = view?.pods(on: node).filter(\.isEvictable) ?? []
+        let left = present.filter { !staysWithNode($0) }
+        if let pod = left.first {
+            let pods = left.count == 1 ? "\(pod.id) is" : "\(left.count) pods are still there, \(pod.id) among them"
+            return
+                "not drained in \(DurationFormatter.text(outline.deadlines.drain)): \(pods)\(left.count == 1 ? " still there" : "")"
+        }
+        if !outline.returnsNodes, let view, let short = shortfall(in: view, nodesAreOut: true) {
+            return "drained, but \(Self.text(short)) after \(DurationFormatter.text(outline.deadlines.drain))"
+        }
+        if let view, let volumes = volumesToDetach(from: node, view) {
+            return
+                "drained, but \(volumes) of its volumes are still attached after \(DurationFormatter.text(outline.deadlines.drain))"
+        }
+        if let pod = present.first {
+            return
+                "not drained in \(DurationFormatter.text(outline.deadlines.drain)): \(pod.id) has come back, and is not yet free to "
+                + "be down with the node"
+        }
+        return "not drained in \(DurationFormatter.text(outline.deadlines.drain))"
+    }
+
+    /// - Parameter rest: the present wave, perhaps without the nodes that have recovered. They count here: a workload may
+    ///   have lost pods for another reason since.
+    private func lateRecovery(of rest: Wave) -> RunEffect? {
+        guard rest.nodes.allSatisfy({ isThrough($0) }), let wave else { return nil }
+        guard let last = wave.nodes.compactMap({ nodes[$0]?.since }).max() else { return nil }
+        guard now > gaps.end(of: outline.deadlines.recover, since: last), let view,
+            let short = lastingShortfall(in: view)
+        else { return nil }
+        return .record(.halted(reason: "after wave \(wave.number) \(Self.text(short))"))
+    }
+
+    /// When to look again although nothing happened: the next retry or deadline.
+    func wakeUp(for wave: Wave) -> RunEffect {
+        var moments = podCheckDeadlines
+        for node in wave.nodes {
+            guard let progress = nodes[node] else { continue }
+            moments += progress.retryAt.values
+            switch progress.phase {
+            case .admitted, .draining:
+                moments.append(drainDeadline(progress))
+                if let limit = outline.deadlines.pod {
+                    moments += progress.leavingSince.values.map { gaps.end(of: limit, since: $0) }
+                }
+                if let end = jobsEnd(for: progress) { moments.append(end) }
+                if !podChecks.unprovenNodes.isEmpty { moments.append(progress.since + Self.schedulingTimeout) }
+            case .verifying:
+                moments += [verificationDeadline(progress), probeDeadline(of: node, progress)]
+                if let seen = view?.node(node), let end = endOfStaleReady(seen, progress) { moments.append(end) }
+            case .returned, .skipped, .failed:
+                moments.append(gaps.end(of: outline.deadlines.recover, since: progress.since))
+            default: break
+            }
+        }
+        if let available = nextAvailability { moments.append(available) }
+        let next = moments.filter { $0 > now }.min() ?? now + .seconds(60)
+        return .wake(at: next + .milliseconds(1))
+    }
+
+    /// Nothing new starts: nodes whose service has begun end it, the others are given back, failed ones stay cordoned.
+    mutating func windDown() -> [RunEffect] {
+        var look = view.map(WaveContext.init)
+        if isAborting { return windBack(&look) }
+        let course: RunMode = isHurried ? .stopSoon : .stop
+        let halt = RunEffect.record(.halted(reason: stopping ?? "", code: stopsOnRequest ? .interrupted : .other))
+        guard let wave else {
+            let isBusy = inFlight.contains { !$0.mayBeBrokenOff }
+            return isBusy ? [] : [halt]
+        }
+        let late = overdue(in: wave).filter { if case .record(.nodeFailed) = $0 { true } else { false } }
+        let effects = wave.nodes.flatMap { turn(of: $0, on: course, &look) } + late
+        if !effects.isEmpty { return effects + [wakeUp(for: wave)] }
+        let busy = wave.nodes.contains { isBusy($0, on: course) } || inFlight.contains { !$0.mayBeBrokenOff }
+        return busy ? [wakeUp(for: wave)] : [halt]
+    }
+
+    /// Its gates have not opened, and are not waited for any more.
+    func isHeldByGate(_ node: String) -> Bool {
+        brokenGate != nil || isHurried && awaitGates(beforeReturnOf: node) != nil
+    }
+
+    /// Something is in flight that would clash with giving the node back.
+    func isTouching(_ node: String) -> Bool {
+        inFlight.effects(on: node).contains { if case .uncordon = $0 { false } else { true } }
+    }
+
+    private func isBusy(_ node: String, on course: RunMode) -> Bool {
+        guard let progress = nodes[node], progress.mayBeOut else { return false }
+        switch NodeAction.next(progress, on: course) {
+        case .rest where [.draining, .servicing].contains(progress.phase): return isTouching(node)
+        case .verify: return !isHurried
+        case .giveBack: return !isHeldByGate(node)
+        case .settle:
+            return isTouching(node) || view.map { !settleFailed(node, progress, $0).isEmpty } ?? progress.isUntouched
+        default: return true
+        }
+    }
+}

@@ -1,0 +1,88 @@
+import BuiltInPlaybooks
+
+/// Finds the files that a playbook includes, and keeps each of them.
+final class PlaybookIncludeResolver {
+    /// What an `include` names.
+    enum Content {
+        case functions(PlaybookFunctions)
+        case playbook(Playbook)
+    }
+
+    private(set) var resolved: ResolvedPlaybookText
+    /// The folder of the playbook as it was named, with its slash; empty for the working folder.
+    private let folder: String
+    private let read: Playbook.ReadFile
+    /// The files that are being read at the moment, outermost first.
+    private var stack: [(path: String, isBuiltIn: Bool)] = []
+    private var count = 0
+
+    /// Files that include each other many times must not fill the memory.
+    private static let maxCount = 100
+
+    init(file: String, text: String, read: @escaping Playbook.ReadFile) {
+        resolved = ResolvedPlaybookText(text)
+        folder = Self.folder(of: file)
+        self.read = read
+    }
+
+    /// - Returns: nil after a complaint.
+    func content(_ place: LocatedYAML) -> Content? {
+        guard let name = place.line("the file") else { return nil }
+        count += 1
+        guard count <= Self.maxCount else {
+            return place.complain("more than \(Self.maxCount) files are included", fix: "join some of them")
+        }
+        let relative = String(name.trimmingPrefix("./"))
+        let path = name.hasPrefix("/") ? name : Self.folder(of: stack.last?.path ?? "") + relative
+        guard !stack.contains(where: { $0.path == path }) else {
+            return place.complain("`\(name)` includes itself", fix: "remove this entry")
+        }
+        guard let (text, isBuiltIn) = find(path, builtIn: relative, place) else { return nil }
+        if path.hasSuffix(".sh") { return functions(text, path, place).map(Content.functions) }
+        stack.append((path, isBuiltIn))
+        defer { stack.removeLast() }
+        do {
+            let file = isBuiltIn || path.hasPrefix("/") ? path : folder + path
+            return .playbook(try PlaybookReader(file: file, includes: self, isIncluded: true).read(text))
+        } catch {
+            place.report.add(error.diagnostics)
+            return nil
+        }
+    }
+
+    /// A file beside the playbook comes before a built-in one. A built-in playbook includes only built-in files.
+    private func find(_ path: String, builtIn name: String, _ place: LocatedYAML) -> (String, isBuiltIn: Bool)? {
+        let builtIn = BuiltInPlaybooks.text(of: name)
+        if let known = resolved.included.first(where: { $0.path == path }) {
+            return (known.text, known.text == builtIn)
+        }
+        let own: String?
+        do { own = stack.last?.isBuiltIn == true ? nil : try read(path) } catch { return place.complain("\(error)") }
+        guard let text = own ?? builtIn else {
+            let nearest = SpellingSuggestion.nearest(to: name, in: BuiltInPlaybooks.paths + BuiltInPlaybooks.names)
+            return place.complain(
+                "there is no file `\(name)` beside the playbook, and no built-in one",
+                fix: nearest.map { "did you mean `\($0)`?" } ?? "`evenkeel playbook list` shows the built-in files"
+            )
+        }
+        guard ResolvedPlaybookText(text).included.isEmpty else {
+            return place.complain("`\(name)` is the copy of a playbook from a plan", fix: "include the original file")
+        }
+        resolved.included.append(.init(path: path, text: text))
+        return (text, own == nil)
+    }
+
+    private func functions(_ text: String, _ path: String, _ place: LocatedYAML) -> PlaybookFunctions? {
+        guard text.utf8.count <= RemoteScriptRenderer.longestText, !text.utf8.contains(0) else {
+            return place.complain(
+                "`\(path)` is no shell text of at most \(RemoteScriptRenderer.longestText) bytes",
+                fix: "check the file, or split it"
+            )
+        }
+        return PlaybookFunctions(file: path, text: text.replacing("\r\n", with: "\n"))
+    }
+
+    private static func folder(of path: String) -> String {
+        path.lastIndex(of: "/").map { String(path[...$0]) } ?? ""
+    }
+}

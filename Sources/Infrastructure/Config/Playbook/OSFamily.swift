@@ -1,0 +1,22 @@
+/// Operating systems that are patched in the same way.
+package enum OSFamily: String, CaseIterable, Codable, Sendable {
+    case debian, rhel, suse, alpine
+    /// These systems are updated as a whole image, and their `/usr` is read-only.
+    case flatcar, talos, coreos, bottlerocket, microos, cos
+
+    /// Words of `PRETTY_NAME`, in lower case. The first row that matches counts, so Fedora CoreOS is not Fedora.
+    private static let words: [(OSFamily, [String])] = [
+        (.flatcar, ["flatcar"]), (.talos, ["talos"]), (.coreos, ["coreos"]), (.bottlerocket, ["bottlerocket"]),
+        (.microos, ["microos", "suse linux micro", "enterprise micro", "leap micro"]), (.cos, ["container-optimized"]),
+        (.alpine, ["alpine"]), (.debian, ["debian", "ubuntu", "raspbian"]), (.suse, ["suse", "sles"]),
+        (.rhel, ["red hat", "centos", "rocky", "almalinux", "fedora", "oracle linux", "amazon linux"]),
+    ]
+
+    /// - Parameter system: `PRETTY_NAME` of os-release(5).
+    /// - Returns: nil for a system that no row knows.
+    package init?(system: String) {
+        let name = system.lowercased()
+        guard let row = Self.words.first(where: { $0.1.contains { name.contains($0) } }) else { return nil }
+        self = row.0
+    }
+}

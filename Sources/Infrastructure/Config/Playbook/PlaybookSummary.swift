@@ -1,0 +1,193 @@
+/// A playbook as people and programs read it.
+package struct PlaybookSummary: Encodable, Sendable {
+    struct Input: Encodable, Sendable {
+        var name: String
+        var description: String
+        var `default`: String?
+        var required: Bool
+        var secret: Bool
+    }
+
+    struct Upload: Encodable, Equatable, Sendable {
+        var file: String
+        var to: String
+        var sha256: String?
+        var mode: String
+        /// True where `file` and `to` name folders; else nil.
+        var isFolder: Bool?
+    }
+
+    struct Step: Encodable, Equatable, Sendable {
+        var name: String
+        var check: String?
+        var upload: [Upload]
+        var run: String?
+        var reboot: Bool
+        var verify: String?
+        var undo: String?
+        var timeout: String
+        var retries: Int
+        var become: Bool
+    }
+
+    struct RoleSteps: Encodable, Sendable {
+        var role: String
+        var preflight: [Step]
+        /// Before any node leaves service.
+        var prepare: [Step]
+        /// While the node is out of service.
+        var steps: [Step]
+    }
+
+    var name: String
+    var description: String
+    var requires: PlaybookRequirements
+    /// The included shell functions.
+    var functions: [PlaybookFunctions]
+    var inputs: [Input]
+    var nodes: [String]?
+    /// The script that says whether a node has anything to be done on it.
+    var needed: String?
+    var rebootTimeout: String
+    var roles: [RoleSteps]
+
+    /// - Parameter roles: only what is done on these kinds of nodes.
+    package init(_ playbook: Playbook, roles wanted: [PlaybookNodeRole]) {
+        name = playbook.name
+        description = playbook.description
+        requires = playbook.requires
+        functions = playbook.functions
+        nodes = playbook.nodes?.map(\.name)
+        needed = playbook.needed
+        rebootTimeout = DurationText.format(playbook.rebootTimeout)
+        inputs = playbook.inputs.map {
+            Input(
+                name: $0.name,
+                description: $0.description,
+                default: $0.default,
+                required: $0.required,
+                secret: $0.secret
+            )
+        }
+        roles = wanted.map { role in
+            RoleSteps(
+                role: role.rawValue,
+                preflight: playbook.preflight(for: role).map(Step.init),
+                prepare: playbook.preparations(for: role).map(Step.init),
+                steps: playbook.steps(for: role).map(Step.init)
+            )
+        }
+    }
+}
+
+extension PlaybookSummary.Step {
+    fileprivate init(_ step: PlaybookStep) {
+        self.init(
+            name: step.name,
+            check: step.check,
+            upload: step.uploads.map {
+                PlaybookSummary.Upload(
+                    file: $0.file.text,
+                    to: $0.target.text,
+                    sha256: $0.sha256,
+                    mode: "0" + String($0.mode, radix: 8),
+                    isFolder: $0.isFolder ? true : nil
+                )
+            },
+            run: step.run,
+            reboot: step.reboot,
+            verify: step.verify,
+            undo: step.undo,
+            timeout: DurationText.format(step.timeout),
+            retries: step.retries,
+            become: step.become
+        )
+    }
+}
+
+// MARK: Text
+
+extension PlaybookSummary {
+    /// For people.
+    package func text(withScripts: Bool) -> String {
+        var lines = ["\(name)\(description.isEmpty ? "" : ": \(description)")"]
+        if let nodes { lines.append("only on \(nodes.joined(separator: ", "))") }
+        if !requires.lines.isEmpty { lines += ["", "requires"] + requires.lines.map { "  \($0)" } }
+        if !inputs.isEmpty {
+            lines += ["", "inputs"] + inputs.map { "  \($0.text)" }
+        }
+        if let needed {
+            lines += ["", "skips the nodes on which nothing is to be done"]
+            if withScripts { lines += needed.split(separator: "\n").map { "  \($0)" } }
+        }
+        lines += section("checks that change nothing", \.preflight, withScripts)
+        lines += section("before any node leaves service", \.prepare, withScripts)
+        let isPrepared = roles.contains { !$0.prepare.isEmpty || !$0.preflight.isEmpty }
+        lines += section(isPrepared ? "while the node is out of service" : nil, \.steps, withScripts)
+        for file in functions where withScripts {
+            lines += ["", "functions of \(file.file):"] + file.text.split(separator: "\n").map { "  \($0)" }
+        }
+        return lines.joined(separator: "\n")
+    }
+
+    /// Each list of steps once, with all the roles that it is for; nothing where there is no step at all.
+    private func section(_ title: String?, _ steps: KeyPath<RoleSteps, [Step]>, _ withScripts: Bool) -> [String] {
+        if title != nil, roles.allSatisfy({ $0[keyPath: steps].isEmpty }) { return [] }
+        var lines = title.map { ["", "\($0):"] } ?? []
+        for group in groups(by: steps) {
+            lines += ["", group.names.joined(separator: ", ")]
+            if group.steps.isEmpty { lines.append("  nothing is done") }
+            for (index, step) in group.steps.enumerated() {
+                lines += step.lines(number: index + 1, withScripts: withScripts)
+            }
+        }
+        return lines
+    }
+
+    private func groups(by steps: KeyPath<RoleSteps, [Step]>) -> [(names: [String], steps: [Step])] {
+        roles.reduce(into: []) { groups, role in
+            if let index = groups.firstIndex(where: { $0.steps == role[keyPath: steps] }) {
+                groups[index].names.append(role.role)
+            } else {
+                groups.append(([role.role], role[keyPath: steps]))
+            }
+        }
+    }
+}
+
+extension PlaybookSummary.Input {
+    fileprivate var text: String {
+        let kind = [required ? "required" : nil, secret ? "secret" : nil].compactMap(\.self).joined(separator: ", ")
+        let start = `default`.map { " = \($0)" } ?? ""
+        return name + start + (kind.isEmpty ? "" : " (\(kind))") + (description.isEmpty ? "" : ": \(description)")
+    }
+}
+
+extension PlaybookSummary.Step {
+    fileprivate func lines(number: Int, withScripts: Bool) -> [String] {
+        var lines = ["  \(number). \(name)  [\(traits.joined(separator: ", "))]"]
+        func add(_ kind: String, _ script: String?) {
+            guard withScripts, let script else { return }
+            lines.append("       \(kind):")
+            lines += script.split(separator: "\n").map { "         \($0)" }
+        }
+        add("check", check)
+        lines += upload.map {
+            "       upload \($0.isFolder == nil ? "" : "the folder ")\($0.file) to \($0.to), mode \($0.mode)"
+        }
+        add("run", run)
+        add("verify", verify)
+        add("undo", undo)
+        return lines
+    }
+
+    /// Which parts it has, in the order in which they are done, and its limits.
+    private var traits: [String] {
+        let parts: [(String, Bool)] = [
+            ("check", check != nil), ("upload", !upload.isEmpty), ("run", run != nil), ("reboot", reboot),
+            ("verify", verify != nil), ("undo", undo != nil),
+        ]
+        let limits = ["timeout \(timeout)", retries > 0 ? "retries \(retries)" : nil, become ? nil : "not as root"]
+        return [parts.filter(\.1).map(\.0).joined(separator: " \u{2192} ")] + limits.compactMap(\.self)
+    }
+}

@@ -1,0 +1,27 @@
+/// The keys that a playbook may hold, by the mapping they stand in; the reader knows no others.
+package enum PlaybookYAMLSection: String, CaseIterable, Sendable {
+    case document = ""
+    case input = "inputs.NAME"
+    case requires
+    case stage = "stages[]"
+    case preflight = "preflight[]"
+    case step = "steps[]"
+    case upload = "steps[].upload"
+
+    package var keys: [String] {
+        switch self {
+        case .document:
+            [
+                "name", "description", "inputs", "needed", "prepare", "stages", "steps", "rebootTimeout", "nodes",
+                "needsPatch", "requires", "include", "preflight",
+            ]
+        case .input: ["description", "default", "required", "secret"]
+        case .requires: ["purpose", "distributions", "systems", "programs"]
+        case .stage: ["roles", "preflight", "prepare", "steps"]
+        case .preflight: ["name", "run", "timeout", "become"]
+        case .step:
+            ["name", "check", "upload", "run", "reboot", "verify", "undo", "timeout", "retries", "become", "include"]
+        case .upload: ["file", "folder", "to", "sha256", "mode"]
+        }
+    }
+}

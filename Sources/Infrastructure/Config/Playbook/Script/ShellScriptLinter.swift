@@ -1,0 +1,110 @@
+import Support
+
+/// Finds what a shell script probably does not mean: syntax of bash under `sh`, and variables that nothing sets.
+package struct ShellScriptLinter: Sendable {
+    package struct Warning: Hashable, Sendable {
+        /// The line of the script, from 1.
+        package var line: Int
+        package var message: String
+        package var fix: String
+    }
+
+    /// The variables that every script of the playbook has.
+    private let given: Set<String>
+
+    /// The variables that a shell, a login or sudo sets.
+    private static let usual: Set<String> = [
+        "HOME", "IFS", "LANG", "LINENO", "LOGNAME", "OLDPWD", "OPTARG", "OPTIND", "PATH", "PPID", "PWD", "SHELL",
+        "SUDO_USER", "USER", "_", "EVENKEEL_UPLOADS",
+    ]
+    private static let bashVariables: Set<String> = [
+        "BASHPID", "BASH_REMATCH", "BASH_SOURCE", "BASH_VERSION", "EUID", "FUNCNAME", "HOSTNAME", "OSTYPE",
+        "PIPESTATUS",
+        "RANDOM", "REPLY", "SECONDS", "UID",
+    ]
+
+    /// Each row has a name for people and a regular expression. The shells dash and ash have none of these.
+    private static let bashSyntax: [(name: String, pattern: String)] =
+        [
+            ("[[ … ]]", #"(?:^|[\s;&|(!])\[\[\s"#), ("(( … ))", #"(?:^|[\s;&|])\(\("#), ("<<<", "<<<"), ("&>", "&>"),
+            ("|&", #"\|&"#), ("<( … )", #"\s[<>]\("#), ("== in test", #"(?:\[|\btest)\s[^;&|\]]*\s==\s"#),
+            ("an array", #"\w\+?=\(|\$\{#?\w+\["#), ("+=", #"(?:^|[;&|])\s*\w+\+="#), ("{1..9}", #"\{\w+\.\.\w+\}"#),
+            ("${name/…}, ${name:1} or ${name^}", #"\$\{(?:!\w|\w+(?:[/^,]|:[\d$ ]))"#), ("pipefail", #"o\s+pipefail"#),
+            ("echo -e", #"\becho\s+-n?e"#), ("$'…'", #"\$'"#),
+        ]
+        + ["declare", "function", "let", "mapfile", "popd", "pushd", "readarray", "shopt", "source", "typeset"].map {
+            ($0, #"(?:^|[;&|]|\bthen|\bdo|\belse)\s*\#($0)(?:\s|$)"#)
+        }
+
+    package init(of playbook: Playbook) {
+        let ofFunctions = playbook.functions.flatMap { Self.assignedNames(in: $0.text) }
+        given = Self.usual.union(PlaybookEnvironment.names + playbook.inputs.map(\.name) + ofFunctions)
+    }
+
+    package func warnings(in script: String) -> [Warning] {
+        let interpreter = ScriptInterpreter(of: script)
+        guard interpreter.isShell else { return [] }
+        let lines = ShellCodeExtractor.lines(of: script)
+        let syntax = interpreter.isPOSIXShell ? bashWarnings(in: lines) : []
+        return (syntax + variableWarnings(in: lines, of: script, interpreter)).sorted { $0.line < $1.line }
+    }
+
+    private func bashWarnings(in lines: [String]) -> [Warning] {
+        Self.bashSyntax.compactMap { name, pattern in
+            guard let regex = tryOrLog({ try Regex(pattern).wordBoundaryKind(.simple) }),
+                let index = lines.firstIndex(where: { $0.contains(regex) })
+            else { return nil }
+            return Self.bashWarning(name, line: index + 1)
+        }
+    }
+
+    private static func bashWarning(_ name: String, line: Int) -> Warning {
+        Warning(
+            line: line,
+            message: "`\(name)` needs bash, and the script runs in sh",
+            fix: "begin the script with #!/bin/bash, or write it for POSIX"
+        )
+    }
+
+    private func variableWarnings(in lines: [String], of script: String, _ interpreter: ScriptInterpreter) -> [Warning]
+    {
+        // A file that the script loads may set any variable.
+        let loadsFile = lines.contains { $0.contains(/(?:^|[;&|(]|then|do)\s*(?:\.|source|eval)\s/) }
+        var known = given.union(Self.assignedNames(in: script))
+        var warnings: [Warning] = []
+        for (index, line) in lines.enumerated() {
+            // A use with a default, such as ${NAME:-x}, expects that the variable may be missing.
+            for match in line.matches(of: /\$\{?([A-Za-z_]\w*)(:?[-=+?])?/)
+            where match.2 == nil || !match.0.hasPrefix("${") {
+                let name = String(match.1)
+                guard known.insert(name).inserted else { continue }
+                if Self.bashVariables.contains(name) {
+                    if interpreter.isPOSIXShell { warnings.append(Self.bashWarning("$\(name)", line: index + 1)) }
+                } else if !loadsFile {
+                    let nearest = SpellingSuggestion.nearest(to: name, in: given.sorted()).map {
+                        "did you mean `$\($0)`?"
+                    }
+                    let fix = nearest ?? "declare it under `inputs`; no variable lasts from one script to the next"
+                    warnings.append(Warning(line: index + 1, message: "nothing sets `$\(name)`", fix: fix))
+                }
+            }
+        }
+        return warnings
+    }
+
+    /// The names before `=`, and all words of a line with a command that sets variables.
+    private static func assignedNames(in text: String) -> Set<String> {
+        let setters: Set<Substring> = ["for", "getopts", "local", "mapfile", "read", "readarray", "select"]
+        var names: Set<String> = []
+        for line in text.split(whereSeparator: \.isNewline) {
+            let words = line.split { !($0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_")) }
+            let hasSetter = words.contains(where: setters.contains)
+            for word in words {
+                let isUse = ["$", "${"].contains { line[..<word.startIndex].hasSuffix($0) }
+                let isAssigned = ["=", "+=", ":="].contains { line[word.endIndex...].hasPrefix($0) }
+                if isAssigned || hasSetter && !isUse { names.insert(String(word)) }
+            }
+        }
+        return names
+    }
+}

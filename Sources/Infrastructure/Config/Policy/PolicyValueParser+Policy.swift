@@ -1,0 +1,144 @@
+import ClusterModel
+
+extension PolicyValueParser<CountOrPercent> {
+    static let nodeLimit = Self(
+        read: { $0.countOrPercent(zeroMeans: "no node could ever leave service") },
+        typed: { try CountOrPercent(nodeLimit: $0) }
+    )
+}
+
+extension PolicyValueParser<CountOrPercent?> {
+    static let drainAhead = PolicyValueParser<CountOrPercent>(
+        read: { $0.countOrPercent(zeroMeans: "no node is drained ahead, which is `none`", orElse: "`none`") },
+        typed: { try CountOrPercent(nodeLimit: $0, zeroMeans: "that is the default") }
+    ).optional(orNone: true)
+}
+
+extension CountOrPercent {
+    fileprivate init(nodeLimit text: String, zeroMeans: String = "no node could ever leave") throws {
+        switch CountOrPercent(text) {
+        case nil: throw InvalidOptionValueError("write it as 2 or 10%")
+        case .count(0), .percent(0): throw InvalidOptionValueError("\(zeroMeans): write at least 1 or 1%")
+        case .percent(101...): throw InvalidOptionValueError("that is more than all: write at most 100%")
+        case let value?: self = value
+        }
+    }
+}
+
+extension PolicyValueParser<PolicySettings.DefaultDisruptionBudget> {
+    static let defaultBudget = Self(
+        read: { place in
+            if place.written == "none" { return Value.none }
+            return place.countOrPercent(zeroMeans: zeroMeans, orElse: "`none`").map { .maxUnavailable($0) }
+        },
+        typed: { text in
+            if text == "none" { return .none }
+            guard let value = CountOrPercent(text) else { throw InvalidOptionValueError("write it as none, 1 or 25%") }
+            if value == .count(0) || value == .percent(0) {
+                throw InvalidOptionValueError("\(zeroMeans): write at least 1")
+            }
+            return .maxUnavailable(value)
+        }
+    )
+
+    private static let zeroMeans = "no pod without a budget of its own could ever be evicted"
+}
+
+extension PolicyValueParser<[PolicySettings.Pool]> {
+    /// A typed pool replaces the one of the settings that has the same selector.
+    static let pools = Self(
+        form: .values,
+        read: { $0.items(of: "pools with `label` and `maxOut`")?.compactMap(pool(at:)) },
+        parse: { texts, present in
+            let typed = try texts.map(pool(typed:))
+            return (present ?? []).filter { pool in !typed.contains { $0.selector == pool.selector } } + typed
+        }
+    )
+
+    private static func pool(at place: LocatedYAML) -> PolicySettings.Pool? {
+        guard let keys = place.mapping(keys: SettingsSection.pool.keys) else { return nil }
+        let selector = keys.required("label").flatMap { $0.selector() }
+        let maxOut = keys.required("maxOut").flatMap(PolicyValueParser<CountOrPercent>.nodeLimit.read)
+        guard let selector, let maxOut else { return nil }
+        return PolicySettings.Pool(selector: selector, maxOut: maxOut)
+    }
+
+    /// `SELECTOR=N` or `SELECTOR=N%`; the selector may contain equals signs of its own.
+    private static func pool(typed text: String) throws -> PolicySettings.Pool {
+        guard let sign = text.lastIndex(of: "="), sign > text.startIndex else {
+            throw InvalidOptionValueError("write it as SELECTOR=N or SELECTOR=N%, for example pool=gpu=1")
+        }
+        guard let selector = LabelSelector(text: String(text[..<sign])) else {
+            throw InvalidOptionValueError(
+                "\(text[..<sign]) is not a label selector: write it as pool=gpu=1 or !spot=20%"
+            )
+        }
+        let limit = try CountOrPercent(nodeLimit: String(text[text.index(after: sign)...]))
+        return PolicySettings.Pool(selector: selector, maxOut: limit)
+    }
+}
+
+extension PolicyValueParser<PolicySettings.Canary?> {
+    /// Typed as `none`, `N` or `N:SOAK`.
+    static let canary = Self(
+        read: { place in
+            guard let keys = place.mapping(keys: SettingsSection.canary.keys) else { return nil }
+            var canary = PolicySettings.Canary()
+            if let nodes = keys["nodes"]?.integer(in: 1...10_000) { canary.nodes = nodes }
+            if let soak = keys["soak"]?.duration(from: .zero) { canary.soak = soak }
+            return canary
+        },
+        typed: { text in
+            if text == "none" { return nil }
+            let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+            guard let nodes = parts.first.flatMap({ Int($0) }), nodes > 0 else {
+                throw InvalidOptionValueError("write it as none, N or N:SOAK, for example 1:5m")
+            }
+            guard parts.count == 2 else { return PolicySettings.Canary(nodes: nodes) }
+            guard let soak = DurationText.parse(parts[1]) else {
+                throw InvalidOptionValueError(
+                    "\(parts[1]) is not a duration: write the soak time as 90s, 5m or 1h30m, up to 8760h"
+                )
+            }
+            return PolicySettings.Canary(nodes: nodes, soak: soak)
+        }
+    )
+}
+
+extension PolicyValueParser<PolicySettings.JobHandling> {
+    static let jobs = Self(
+        read: { place in
+            place.written.flatMap { Value($0) }
+                ?? place.complain(
+                    "expected what to do with Jobs, found \(place.kind)",
+                    fix: "`evict`, `wait:30m` or `never`"
+                )
+        },
+        typed: { text in
+            guard let jobs = Value(text) else {
+                throw InvalidOptionValueError(
+                    "write it as evict, never or wait:DURATION, for example wait:30m, up to wait:8760h"
+                )
+            }
+            return jobs
+        }
+    )
+}
+
+extension PolicyValueParser<[String]> {
+    static let nodeNames = Self(read: { $0.items(of: "names of nodes")?.compactMap { $0.line("the node's name") } })
+}
+
+extension PolicyValueParser<[PolicySettings.Waiver]> {
+    static let waivers = Self(read: { $0.items(of: "waivers with `rule`")?.compactMap(waiver(at:)) })
+
+    private static func waiver(at place: LocatedYAML) -> PolicySettings.Waiver? {
+        guard let keys = place.mapping(keys: SettingsSection.waiver.keys) else { return nil }
+        let rule = keys.required("rule")?.line("the rule")
+        let subject = keys.required("subject")?.line("the subject")
+        let until = keys.required("until")?.line("the date")
+        let reason = keys.required("reason")?.line("the reason")
+        guard let rule, let subject, let until, let reason else { return nil }
+        return PolicySettings.Waiver(rule: rule, subject: subject, until: until, reason: reason, line: place.line)
+    }
+}

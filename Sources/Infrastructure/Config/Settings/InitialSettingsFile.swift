@@ -1,0 +1,88 @@
+/// A settings file for a cluster that nobody has described yet.
+package struct InitialSettingsFile: Sendable {
+    private let name: String
+    private let nodeZones: [String]
+    private let timeZone: String
+    /// How the cluster's API was reached, as far as somebody has said it.
+    package var kubeconfig: String?
+    package var context: String?
+    package var swarmManagers: String?
+    /// How the nodes were reached, as far as somebody has said it.
+    package var user: String?
+    package var port: Int?
+    package var identity: String?
+    package var knownHosts: String?
+    package var jumps: [String] = []
+
+    /// - Parameters:
+    ///   - name: the cluster's, in plans and reports.
+    ///   - nodeZones: those that its nodes are in, sorted.
+    ///   - timeZone: of this machine.
+    package init(name: String, nodeZones: [String], timeZone: String) {
+        (self.name, self.nodeZones, self.timeZone) = (name, nodeZones, timeZone)
+    }
+
+    /// The file, explained line by line.
+    package var text: String {
+        let parts = [
+            ["# Settings of Evenkeel, written by `evenkeel init`.", "# Every key is in docs/evenkeel.example.yaml."],
+            ["# The name in plans and reports.", "cluster: \(Self.value(name))"], reaching, ssh, policy,
+            ["# Start new nodes only in your maintenance window:", "# windows: [\"Sat 01:00-05:00 \(timeZone)\"]"],
+        ]
+        return parts.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n"
+    }
+
+    // MARK: Sections
+
+    private var reaching: [String] {
+        if let managers = swarmManagers {
+            let names = managers.split(separator: ",").map { Self.value(String($0)) }.joined(separator: ", ")
+            return ["swarm:", "  via: [\(names)]"]
+        }
+        let keys = [("kubeconfig", kubeconfig), ("context", context)].compactMap { key, value in
+            value.map { "  \(key): \(Self.value($0))" }
+        }
+        return keys.isEmpty ? [] : ["kubernetes:"] + keys
+    }
+
+    private var ssh: [String] {
+        var keys = [("user", user), ("identity", identity), ("knownHosts", knownHosts)].compactMap {
+            key,
+            value in
+            value.map { "  \(key): \(Self.value($0))" }
+        }
+        if let port { keys.append("  port: \(port)") }
+        if !jumps.isEmpty { keys.append("  jump: [\(jumps.map(Self.value).joined(separator: ", "))]") }
+        if keys.isEmpty {
+            return ["# Evenkeel logs in to a node as `ssh NODE` does. To change that:", "# ssh:", "#   user: ops"]
+        }
+        return ["# How Evenkeel logs in to the nodes.", "ssh:"] + keys
+    }
+
+    private var policy: [String] {
+        var lines = [
+            "policy:", "  # How many nodes may be out of service at the same time: a number, or a share such as 10%.",
+            "  maxOut: 1",
+            "  # How many pods of a workload may be away at the same time if it has no PodDisruptionBudget.",
+            "  defaultBudget: 1",
+        ]
+        if nodeZones.count > 1 {
+            lines += [
+                "  # Your nodes are in \(nodeZones.count) zones: \(nodeZones.joined(separator: ", ")). With true, only one zone has nodes out of service.",
+                "  oneZoneAtATime: false",
+            ]
+        }
+        return lines
+    }
+
+    /// A scalar of YAML: quoted where it could be taken for something else.
+    private static func value(_ text: String) -> String {
+        let isPlain =
+            text.first?.isLetter == true && text.allSatisfy { $0.isLetter || $0.isNumber || "@._-/".contains($0) }
+            && !["true", "false", "yes", "no", "on", "off", "null"].contains(text.lowercased())
+        if isPlain || (text.hasPrefix("/") && text.allSatisfy { $0.isLetter || $0.isNumber || "._-/".contains($0) }) {
+            return text
+        }
+        return "'\(text.replacing("'", with: "''"))'"
+    }
+}

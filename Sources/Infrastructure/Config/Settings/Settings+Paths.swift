@@ -1,0 +1,51 @@
+extension Settings {
+    /// The same settings with whole paths.
+    ///
+    /// - Parameters:
+    ///   - folder: The folder of the settings file, which relative paths start from.
+    ///   - home: The home folder, for `~/`.
+    package func resolvingPaths(folder: String, home: String) -> Settings {
+        var settings = self
+        if kubernetes.via.isEmpty {
+            settings.kubernetes.kubeconfig = kubernetes.kubeconfig.map { Self.resolve($0, folder: folder, home: home) }
+        }
+        settings.swarm.socket = swarm.socket.map { Self.resolve($0, folder: folder, home: home) }
+        settings.ssh.identity = ssh.identity.map { Self.resolve($0, folder: folder, home: home) }
+        settings.ssh.knownHosts = Self.resolve(ssh.knownHosts, folder: folder, home: home)
+        // `none` is no file, as for `ssh -F`.
+        if ssh.config != "none" { settings.ssh.config = Self.resolve(ssh.config, folder: folder, home: home) }
+        settings.ssh.sudoPasswordFile = ssh.sudoPasswordFile.map { Self.resolve($0, folder: folder, home: home) }
+        func whole(_ path: String?) -> String? { path.map { Self.resolve($0, folder: folder, home: home) } }
+        (settings.ca, settings.secrets) = (whole(ca), whole(secrets))
+        (settings.orders.signers, settings.orders.key) = (whole(orders.signers), whole(orders.key))
+        if !orders.isRepository, !orders.isWebFolder {
+            (settings.orders.from, settings.orders.reports) = (whole(orders.from), whole(orders.reports))
+        }
+        for index in nodes.indices {
+            settings.nodes[index].way.identity = whole(nodes[index].way.identity)
+        }
+        for index in maintenance.indices {
+            settings.maintenance[index].playbook = Self.resolve(
+                maintenance[index].playbook,
+                folder: folder,
+                home: home
+            )
+        }
+        for index in gates.indices {
+            guard case .approval(let file) = gates[index].kind else { continue }
+            settings.gates[index].kind = .approval(file: Self.resolve(file, folder: folder, home: home))
+        }
+        return settings
+    }
+
+    /// A path as a settings file writes it, made whole.
+    package static func resolve(_ path: String, folder: String, home: String) -> String {
+        if path.hasPrefix("/") { return path }
+        if path.hasPrefix("~/") { return join(home, path.dropFirst(2)) }
+        return join(folder, path[...])
+    }
+
+    private static func join(_ folder: String, _ rest: Substring) -> String {
+        folder.isEmpty || folder.hasSuffix("/") ? folder + rest : "\(folder)/\(rest)"
+    }
+}

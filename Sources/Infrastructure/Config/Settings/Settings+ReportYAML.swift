@@ -1,0 +1,42 @@
+import Support
+import Yams
+
+extension Settings {
+    private struct ReportSettingsDocument: Encodable {
+        struct Objective: Encodable {
+            var workload: String
+            var selector: String?
+            var availability: String
+            var window: String
+            var maintenance: String
+        }
+
+        struct Report: Encodable {
+            var customer: String?
+            var contract: String?
+        }
+
+        var objectives: [Objective]
+        var report: Report
+    }
+
+    /// What a report needs of these settings, as a settings file of its own: it travels with the records. Nil where there is
+    /// nothing to say.
+    package var promises: String? {
+        if objectives.isEmpty, report == ReportSettings() { return nil }
+        let promises = ReportSettingsDocument(
+            objectives: objectives.map {
+                ReportSettingsDocument.Objective(
+                    workload: $0.workload.description,
+                    selector: $0.selectorText,
+                    // Without the digits that only a computer sees.
+                    availability: "\(($0.availability * 100_000_000).rounded() / 1_000_000)%",
+                    window: "\($0.window.components.seconds / 86_400)d",
+                    maintenance: $0.maintenance.rawValue
+                )
+            },
+            report: ReportSettingsDocument.Report(customer: report.customer, contract: report.contract)
+        )
+        return tryOrLog { try YAMLEncoder().encode(promises) }
+    }
+}

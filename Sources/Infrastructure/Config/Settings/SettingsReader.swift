@@ -1,0 +1,283 @@
+import Foundation
+
+extension Settings {
+    /// Reads the settings; everything that is wrong with them is reported at once. An empty file, and a key without a
+    /// value, mean the defaults.
+    ///
+    /// - Parameter file: The name to use in complaints.
+    package static func load(file: String, text: String) throws(YAMLValidationError) -> Settings {
+        let report = YAMLDiagnosticCollector(file: file, emptyValue: .absent)
+        let root = LocatedYAML.root(of: text, report: report)
+        return try report.finish(root.map(SettingsReader.settings) ?? .default)
+    }
+}
+
+/// Turns the parts of a settings document into values, over the defaults.
+private enum SettingsReader {
+    static func settings(_ root: LocatedYAML) -> Settings {
+        guard let document = root.mapping(keys: SettingsSection.document.keys) else { return .default }
+        let promises = document["objectives"]?.items(of: "entries with `workload` and `availability`") ?? []
+        let objectives = promises.compactMap(ObjectiveSettingsReader.entry)
+        // Where one could not be read, a gate that names it is not what is wrong.
+        let names = objectives.count == promises.count ? objectives.map(\.name) : nil
+        let kubernetes =
+            section(document, .kubernetes).map(KubernetesSettingsReader.kubernetes) ?? KubernetesSettings()
+        let cluster = document["cluster"]?.line("the cluster's name")
+        let swarm = swarm(document, beside: kubernetes)
+        let compose = compose(document, beside: kubernetes)
+        let ecs = ecs(document, beside: kubernetes)
+        let given: [NonKubernetesOrchestrator: Bool] = [
+            .swarm: swarm.isGiven, .compose: compose.isGiven, .ecs: ecs.isGiven,
+        ]
+        let others = Set(given.filter(\.value).keys)
+        var settings = Settings(
+            cluster: cluster,
+            kubernetes: kubernetes,
+            swarm: swarm,
+            compose: compose,
+            ecs: ecs,
+            balancer: balancer(document),
+            ca: document["ca"]?.filePath(),
+            secrets: document["secrets"]?.filePath(),
+            ssh: section(document, .ssh).map(ssh) ?? SSHSettings(),
+            nodes: document["nodes"]?.items(of: "entries with `match`")?.compactMap(NodeSettingsReader.entry) ?? [],
+            policy: section(document, .policy).map { PolicySettings($0, on: others) } ?? PolicySettings(),
+            windows: document["windows"]?.items(of: "windows")?.compactMap { $0.window() } ?? [],
+            gates: gates(document, objectives: names),
+            hooks: document["hooks"]?.items(of: "hooks")?.compactMap(HookSettingsReader.hook) ?? [],
+            switchOver: switchOver(document),
+            timeouts: section(document, .timeouts).map(timeouts) ?? TimeoutSettings(),
+            objectives: objectives,
+            report: section(document, .report).map(report) ?? ReportSettings(),
+            probes: probes(document),
+            orders: section(document, .orders).map(orders) ?? RemoteAgentSettings()
+        )
+        settings.maintenance = document["maintenance"].map(MaintenanceSettingsReader.all) ?? []
+        settings.deadMachines = deadMachines(document)
+        if settings.deadMachines != nil, !others.isEmpty {
+            document["deadMachines"]?.complain("has no effect here: it is for Kubernetes only", fix: "remove it")
+        }
+        return settings
+    }
+
+    private static func swarm(_ document: YAMLMapping, beside kubernetes: KubernetesSettings) -> SwarmSettings {
+        guard let keys = section(document, .swarm) else { return SwarmSettings() }
+        let settings = SwarmSettings(
+            via: keys["via"]?.oneOrMore(of: "managers") { $0.server() } ?? [],
+            socket: keys["socket"]?.filePath()
+        )
+        if settings.socket == nil { refuseEmpty(keys["via"], of: "managers", in: .swarm) }
+        if settings.socket != nil, !settings.via.isEmpty {
+            keys["socket"]?.complain("the swarm is reached through `via`", fix: "keep one of them")
+        }
+        if settings.isGiven, kubernetes != KubernetesSettings() {
+            document["swarm"]?.complain(
+                "the cluster is a Kubernetes, by `kubernetes`",
+                fix: "keep one of them, and a settings file for each cluster"
+            )
+        }
+        return settings
+    }
+
+    /// Without hosts the cluster would be another one: that of the kubeconfig.
+    private static func refuseEmpty(_ list: LocatedYAML?, of what: String, in section: SettingsSection) {
+        guard let list, list.isEmptyList else { return }
+        list.complain("the list of \(what) is empty", fix: "name at least one, or remove `\(section.rawValue)`")
+    }
+
+    private static func orders(_ keys: YAMLMapping) -> RemoteAgentSettings {
+        let defaults = RemoteAgentSettings()
+        return RemoteAgentSettings(
+            site: keys["site"]?.line("the site's name"),
+            from: keys["from"]?.line("a folder or a URL"),
+            branch: keys["branch"]?.line("a branch") ?? defaults.branch,
+            reports: keys["reports"]?.line("a folder or a branch"),
+            signers: keys["signers"]?.filePath(),
+            approvals: keys["approvals"]?.integer(in: 1...20) ?? defaults.approvals,
+            key: keys["key"]?.filePath(),
+            every: keys["every"]?.duration() ?? defaults.every
+        )
+    }
+
+    private static func compose(_ document: YAMLMapping, beside kubernetes: KubernetesSettings) -> ComposeSettings {
+        guard let keys = section(document, .compose) else { return ComposeSettings() }
+        let settings = ComposeSettings(hosts: keys["hosts"]?.oneOrMore(of: "hosts") { $0.server() } ?? [])
+        refuseEmpty(keys["hosts"], of: "hosts", in: .compose)
+        if settings.isGiven, kubernetes != KubernetesSettings() || document["swarm"] != nil {
+            document["compose"]?.complain(
+                "`kubernetes` or `swarm` names another cluster",
+                fix: "keep one of them, and a settings file for each cluster"
+            )
+        }
+        return settings
+    }
+
+    private static func ecs(_ document: YAMLMapping, beside kubernetes: KubernetesSettings) -> ECSSettings {
+        guard let keys = section(document, .ecs) else { return ECSSettings() }
+        let settings = ECSSettings(
+            cluster: keys["cluster"]?.line("the cluster's name or ARN"),
+            region: keys["region"]?.line("a region, for example eu-west-1"),
+            profile: keys["profile"]?.line("a profile of ~/.aws"),
+            endpoint: keys["endpoint"]?.line("a URL")
+        )
+        if !settings.isGiven, settings != ECSSettings() {
+            document["ecs"]?.complain("`cluster` is missing", fix: "name the ECS cluster")
+        }
+        let others = kubernetes != KubernetesSettings() || document["swarm"] != nil || document["compose"] != nil
+        if settings.isGiven, others {
+            document["ecs"]?.complain(
+                "`kubernetes`, `swarm` or `compose` names another cluster",
+                fix: "keep one of them, and a settings file for each cluster"
+            )
+        }
+        return settings
+    }
+
+    private static func balancer(_ document: YAMLMapping) -> LoadBalancerSettings? {
+        guard let keys = section(document, .balancer) else { return nil }
+        let via = keys["via"]?.oneOrMore(of: "machines") { $0.server() } ?? []
+        if let haproxy = keys["haproxy"] {
+            guard let socket = haproxy.filePath(),
+                let servers = keys["servers"]?.oneOrMore(
+                    of: "servers",
+                    { $0.line("BACKEND/SERVER, for example web/$HOST") }
+                )
+            else {
+                return haproxy.complain("`servers` is missing", fix: "name them as in `servers: [web/$HOST]`")
+            }
+            return LoadBalancerSettings(via: via, haproxy: socket, servers: servers)
+        }
+        guard let out = keys["out"]?.text(), let back = keys["in"]?.text() else {
+            return document["balancer"]?.complain(
+                "`out` and `in` are missing",
+                fix: "give both commands, or `haproxy` and `servers`"
+            )
+        }
+        return LoadBalancerSettings(via: via, out: out, idle: keys["idle"]?.text(), back: back)
+    }
+
+    /// - Parameter objectives: the names of those that there are; nil where they are not known.
+    private static func gates(_ document: YAMLMapping, objectives: [String]?) -> [GateSettings] {
+        let places = document["gates"]?.items(of: "gates") ?? []
+        var names: Set<String> = []
+        return places.compactMap { place in
+            guard let gate = GateSettingsReader.gate(place, objectives: objectives) else { return nil }
+            guard names.insert(gate.name).inserted else {
+                return place.complain("there is a gate `\(gate.name)` already", fix: "give each a `name` of its own")
+            }
+            return gate
+        }
+    }
+
+    private static func switchOver(_ document: YAMLMapping) -> DatabaseSwitchoverSettings? {
+        guard let keys = section(document, .switchOver) else { return nil }
+        guard let command = keys["command"]?.text() else {
+            return document["switchOver"]?.complain("`command` is missing", fix: "give the command that switches over")
+        }
+        return DatabaseSwitchoverSettings(command: command, timeout: keys["timeout"]?.duration() ?? .seconds(120))
+    }
+
+    private static func deadMachines(_ document: YAMLMapping) -> DeadMachineSettings? {
+        guard let keys = section(document, .deadMachines), let offCheck = keys.required("offCheck")?.text() else {
+            return nil
+        }
+        var settings = DeadMachineSettings(offCheck: offCheck)
+        if let after = keys["after"]?.duration() { settings.after = after }
+        if let perDay = keys["perDay"]?.integer(in: 1...1000) { settings.perDay = perDay }
+        return settings
+    }
+
+    private static func probes(_ document: YAMLMapping) -> [ProbeSettings] {
+        let places = document["probes"]?.items(of: "entries with `workload` and what to check") ?? []
+        var named: Set<[String]> = []
+        return places.compactMap { place in
+            guard let probe = ProbeSettingsReader.entry(place) else { return nil }
+            guard named.insert([probe.workload, probe.name]).inserted else {
+                return place.complain(
+                    "\(probe.workload) has a probe `\(probe.name)` already",
+                    fix: "give each a `name` of its own"
+                )
+            }
+            return probe
+        }
+    }
+
+    private static func section(_ document: YAMLMapping, _ section: SettingsSection) -> YAMLMapping? {
+        document[section.rawValue]?.mapping(keys: section.keys)
+    }
+
+    private static func ssh(_ keys: YAMLMapping) -> SSHSettings {
+        var ssh = SSHSettings()
+        if let user = keys["user"]?.userName() { ssh.user = user }
+        if let port = keys["port"]?.integer(in: 1...65535) { ssh.port = port }
+        if let identity = keys["identity"]?.filePath() { ssh.identity = identity }
+        if let agent = keys["agent"]?.boolean() { ssh.agent = agent }
+        if let knownHosts = keys["knownHosts"]?.filePath() { ssh.knownHosts = knownHosts }
+        if let accepts = keys["acceptNewHostKeys"]?.boolean() { ssh.acceptNewHostKeys = accepts }
+        if let jump = keys["jump"]?.servers() { ssh.jump = jump }
+        if let become = keys["become"]?.choice(SSHSettings.Become.self) { ssh.become = become }
+        ssh.sudoPasswordFile = keys["sudoPasswordFile"]?.filePath()
+        if let timeout = keys["connectTimeout"]?.duration() { ssh.connectTimeout = timeout }
+        if let config = keys["config"]?.filePath() { ssh.config = config }
+        ssh.written = Set(keys.entries.map(\.name).filter { keys[$0] != nil })
+        return ssh
+    }
+
+    private static func report(_ keys: YAMLMapping) -> ReportSettings {
+        ReportSettings(
+            customer: keys["customer"]?.line("the customer's name"),
+            contract: keys["contract"]?.line("the contract")
+        )
+    }
+
+    private static func timeouts(_ keys: YAMLMapping) -> TimeoutSettings {
+        var timeouts = TimeoutSettings()
+        if let drain = keys["drain"]?.duration() { timeouts.drain = drain }
+        timeouts.pod = keys["pod"]?.duration()
+        if let nodeReady = keys["nodeReady"]?.duration() { timeouts.nodeReady = nodeReady }
+        if let recover = keys["recover"]?.duration() { timeouts.recover = recover }
+        return timeouts
+    }
+}
+
+extension LocatedYAML {
+    func window() -> MaintenanceWindowSettings? {
+        guard let text = line("the window") else { return nil }
+        guard let window = MaintenanceWindowSettings(text) else {
+            return complain("`\(text)` is not a maintenance window", fix: MaintenanceWindowSettings.form)
+        }
+        guard TimeZoneParser.zone(window.zone) != nil else {
+            return complain("`\(window.zone)` is not a time zone, or means several", fix: TimeZoneParser.form)
+        }
+        return window
+    }
+
+    /// A file's path, as written; `~/` stands for the home folder.
+    func filePath() -> String? {
+        guard let path = line("the path") else { return nil }
+        guard !path.hasPrefix("~") || path.hasPrefix("~/") else {
+            return complain("`\(path)` names another user's home", fix: "write the whole path")
+        }
+        return path
+    }
+
+    /// Servers on the way to others, first to last.
+    func servers() -> [String]? { items(of: "servers")?.compactMap { $0.server() } }
+
+    func server() -> String? {
+        guard let server = line("the server") else { return nil }
+        guard !server.contains(where: { $0.isWhitespace || $0 == "," }) else {
+            return complain("`\(server)` is not a server", fix: "write it as `[USER@]HOST[:PORT]`")
+        }
+        return server
+    }
+
+    /// A login name, without what belongs to other keys.
+    func userName() -> String? {
+        guard let user = line("the user") else { return nil }
+        guard !user.contains(where: { $0.isWhitespace || $0 == "@" || $0 == ":" }) else {
+            return complain("`\(user)` is not a user name", fix: "give the host and the port in keys of their own")
+        }
+        return user
+    }
+}

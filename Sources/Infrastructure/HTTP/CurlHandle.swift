@@ -1,0 +1,251 @@
+import CLibCurl
+import Foundation
+
+/// libcurl's side of one exchange.
+final class CurlHandle {
+    let curl = curl_easy_init()
+    private let transfer: HTTPTransfer
+    private var headers: UnsafeMutablePointer<curl_slist>?
+    private var places: UnsafeMutablePointer<curl_slist>?
+    private let words = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
+    private let upload: Upload
+
+    /// The request's body, of which so much has left.
+    private final class Upload {
+        let bytes: [UInt8]
+        var sent = 0
+
+        init(_ bytes: [UInt8]) { self.bytes = bytes }
+    }
+
+    init(_ transfer: HTTPTransfer) {
+        self.transfer = transfer
+        upload = Upload(transfer.request.body ?? [])
+        words.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE))
+        describe(transfer.request)
+        describe(transfer.way)
+        secure(transfer.way)
+        listen()
+    }
+
+    deinit {
+        curl_easy_cleanup(curl)
+        curl_slist_free_all(headers)
+        curl_slist_free_all(places)
+        words.deallocate()
+    }
+
+    func goOn() { curl_easy_pause(curl, CURLPAUSE_CONT) }
+
+    // MARK: Options
+
+    private func set(_ option: CURLoption, _ value: Int) { evenkeel_curl_set_number(curl, option, value) }
+    private func set(_ option: CURLoption, _ value: String) { evenkeel_curl_set_text(curl, option, value) }
+    private func set(_ option: CURLoption, pem: String) {
+        evenkeel_curl_set_bytes(curl, option, pem, pem.utf8.count)
+    }
+
+    private func describe(_ request: HTTPRequest) {
+        set(CURLOPT_URL, request.url)
+        set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1))
+        set(CURLOPT_TIMEOUT_MS, request.limit.wholeMilliseconds)
+        if request.takesGzip { set(CURLOPT_ACCEPT_ENCODING, "gzip") }
+        for (name, value) in request.headers { headers = curl_slist_append(headers, "\(name): \(value)") }
+        // Otherwise a long body waits a second for a server that does not answer to "Expect: 100-continue".
+        headers = curl_slist_append(headers, "Expect:")
+        evenkeel_curl_set_list(curl, CURLOPT_HTTPHEADER, headers)
+        if request.body != nil || request.method == .POST {
+            set(CURLOPT_POST, 1)
+            evenkeel_curl_set_length(curl, CURLOPT_POSTFIELDSIZE_LARGE, curl_off_t(upload.bytes.count))
+        }
+        if request.method != .GET || request.body != nil { set(CURLOPT_CUSTOMREQUEST, request.method.rawValue) }
+    }
+
+    private func describe(_ way: HTTPOptions) {
+        set(CURLOPT_NOSIGNAL, 1)
+        set(CURLOPT_TCP_KEEPALIVE, 1)
+        set(CURLOPT_CONNECTTIMEOUT_MS, way.patience.wholeMilliseconds)
+        if let silence = way.silence {
+            set(CURLOPT_LOW_SPEED_LIMIT, 1)
+            set(CURLOPT_LOW_SPEED_TIME, max(1, (silence.wholeMilliseconds + 999) / 1000))
+        }
+        if way.followsRedirects {
+            set(CURLOPT_FOLLOWLOCATION, 1)
+            set(CURLOPT_MAXREDIRS, 5)
+        }
+        if way.isAlwaysNew {
+            set(CURLOPT_FRESH_CONNECT, 1)
+            set(CURLOPT_FORBID_REUSE, 1)
+            set(CURLOPT_DNS_CACHE_TIMEOUT, 0)
+        }
+        // An empty text keeps libcurl from asking the environment.
+        set(CURLOPT_PROXY, way.proxy.map(Self.resolvingThere) ?? "")
+        set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1)
+        if let socket = way.socket { set(CURLOPT_UNIX_SOCKET_PATH, socket) }
+        if let (host, port) = way.dialled {
+            places = curl_slist_append(nil, "::\(host.contains(":") ? "[\(host)]" : host):\(port)")
+            evenkeel_curl_set_list(curl, CURLOPT_CONNECT_TO, places)
+        }
+    }
+
+    /// Names are the business of a SOCKS proxy, as kubectl has it: this machine may not know them.
+    private static func resolvingThere(_ proxy: String) -> String {
+        proxy.hasPrefix("socks5://") ? "socks5h" + proxy.dropFirst("socks5".count) : proxy
+    }
+
+    private func secure(_ way: HTTPOptions) {
+        // libcurl has folders of its own, which would count besides what is said here.
+        evenkeel_curl_set_text(curl, CURLOPT_CAPATH, nil)
+        switch way.trust {
+        case .machine(nil): evenkeel_curl_set_text(curl, CURLOPT_CAINFO, SystemCABundle.file)
+        case .machine(let file?): set(CURLOPT_CAINFO_BLOB, pem: SystemCABundle.joined(with: file))
+        case .only(let authorities): set(CURLOPT_CAINFO_BLOB, pem: authorities)
+        case .anybody:
+            set(CURLOPT_SSL_VERIFYPEER, 0)
+            set(CURLOPT_SSL_VERIFYHOST, 0)
+        }
+        if let identity = way.identity {
+            set(CURLOPT_SSLCERT_BLOB, pem: identity.certificate)
+            set(CURLOPT_SSLKEY_BLOB, pem: identity.key)
+        }
+        switch transfer.want {
+        case .certificate:
+            set(CURLOPT_CONNECT_ONLY, 1)
+            set(CURLOPT_CERTINFO, 1)
+        case .approval:
+            set(CURLOPT_CONNECT_ONLY, 1)
+            set(CURLOPT_SSLVERSION, Int(CURL_SSLVERSION_MAX_TLSv1_2))
+        case .whole, .pieces: break
+        }
+    }
+
+    // MARK: Bytes
+
+    private func listen() {
+        evenkeel_curl_keep_sockets(curl)
+        evenkeel_curl_forget_resolver(curl)
+        evenkeel_curl_set_context(curl, CURLOPT_ERRORBUFFER, words)
+        let context = Unmanaged.passUnretained(transfer).toOpaque()
+        for option in [CURLOPT_PRIVATE, CURLOPT_WRITEDATA, CURLOPT_HEADERDATA] {
+            evenkeel_curl_set_context(curl, option, context)
+        }
+        evenkeel_curl_set_callback(curl, CURLOPT_HEADERFUNCTION) { bytes, size, count, context in
+            let line = UnsafeRawBufferPointer(start: bytes, count: size * count)
+            let text = String(decoding: line, as: UTF8.self).trimmingCharacters(in: .newlines)
+            HTTPTransfer.behind(context)?.take(header: text)
+            return size * count
+        }
+        evenkeel_curl_set_callback(curl, CURLOPT_WRITEFUNCTION) { bytes, size, count, context in
+            let transfer = HTTPTransfer.behind(context)
+            switch transfer?.take(UnsafeRawBufferPointer(start: bytes, count: size * count)) {
+            case .taken: return size * count
+            case .later: return Int(CURL_WRITEFUNC_PAUSE)
+            case .refused, nil: return 0
+            }
+        }
+        guard !upload.bytes.isEmpty else { return }
+        evenkeel_curl_set_context(curl, CURLOPT_READDATA, Unmanaged.passUnretained(upload).toOpaque())
+        evenkeel_curl_set_callback(curl, CURLOPT_READFUNCTION) { room, size, count, context in
+            guard let room, let context else { return 0 }
+            let upload = Unmanaged<Upload>.fromOpaque(context).takeUnretainedValue()
+            let part = upload.bytes[upload.sent...].prefix(size * count)
+            UnsafeMutableRawBufferPointer(start: room, count: part.count).copyBytes(from: part)
+            upload.sent += part.count
+            return part.count
+        }
+        evenkeel_curl_send_once(curl)
+    }
+
+    // MARK: The end
+
+    /// What libcurl's result means.
+    func end(_ result: CURLcode) -> Result<Void, any Error> {
+        if transfer.want == .certificate { tellCertificate() }
+        return result == CURLE_OK ? .success(()) : .failure(trouble(result))
+    }
+
+    private func tellCertificate() {
+        var entry = evenkeel_curl_peer(curl)?.pointee
+        while let line = entry {
+            let text = String(cString: line.data)
+            if text.hasPrefix("Cert:") { transfer.take(certificate: String(text.dropFirst("Cert:".count))) }
+            entry = line.next?.pointee
+        }
+    }
+
+    private func trouble(_ result: CURLcode) -> HTTPError {
+        let code = Int32(evenkeel_curl_number(curl, CURLINFO_OS_ERRNO))
+        let hasProxy = transfer.way.proxy != nil
+        switch result {
+        case CURLE_URL_MALFORMAT, CURLE_UNSUPPORTED_PROTOCOL: return .badURL(transfer.request.url)
+        case CURLE_SSL_CERTPROBLEM: return .unusable("the client certificate or its key: \(reason)")
+        case CURLE_SSL_CACERT_BADFILE: return .unusable("the authorities: \(reason)")
+        case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY: return .unknownHost
+        case CURLE_COULDNT_CONNECT: return .notConnected(code: code)
+        case CURLE_OPERATION_TIMEDOUT:
+            return .silence(isSent: evenkeel_curl_length(curl, CURLINFO_PRETRANSFER_TIME_T) > 0)
+        case CURLE_PEER_FAILED_VERIFICATION: return .tls(distrust)
+        case CURLE_SSL_CONNECT_ERROR: return .tls(brokenHandshake)
+        case CURLE_WRITE_ERROR: return .tooLong
+        case CURLE_PROXY: return .notLed(status: 0)
+        case CURLE_RECV_ERROR where refusesIdentity: return .tls(.identityRefused)
+        case _ where hasProxy && isOnlyAtProxy:
+            return .notLed(status: evenkeel_curl_number(curl, CURLINFO_HTTP_CONNECTCODE))
+        default: return .lost(code: code, isFirst: isFirst)
+        }
+    }
+
+    /// No answer has come over the connection, neither now nor before.
+    private var isFirst: Bool {
+        evenkeel_curl_number(curl, CURLINFO_NUM_CONNECTS) > 0 && evenkeel_curl_number(curl, CURLINFO_RESPONSE_CODE) == 0
+    }
+
+    /// The connection to the proxy was all there was.
+    private var isOnlyAtProxy: Bool { evenkeel_curl_length(curl, CURLINFO_PRETRANSFER_TIME_T) == 0 }
+
+    /// In libcurl's words, or OpenSSL's.
+    private var reason: String { String(cString: words) }
+
+    /// By OpenSSL's result of the verification (`x509_vfy.h`); where libcurl's first value of 1 still stands, or there is no
+    /// complaint, it is the name.
+    private var distrust: HTTPError.TLSError {
+        switch evenkeel_curl_number(curl, CURLINFO_SSL_VERIFYRESULT) {
+        case 0, 1, 62, 64: .otherName
+        case 9: .notYetValid
+        case 10: .expired
+        case 2, 18, 19, 20, 21, 24, 27: .unknownAuthority
+        default: .other(reason)
+        }
+    }
+
+    private var brokenHandshake: HTTPError.TLSError {
+        if refusesIdentity { return .identityRefused }
+        let other = [
+            "wrong version number", "packet length too long", "http request", "unknown protocol", "record layer",
+        ]
+        if other.contains(where: reason.contains) { return .otherProtocol }
+        let ends = ["SSL_ERROR_SYSCALL", "unexpected eof", "SSL_ERROR_ZERO_RETURN", "reset by peer"]
+        return ends.contains(where: reason.contains) ? .brokenOff : .other(reason)
+    }
+
+    /// The alerts by which a server turns a client away (RFC 8446, 6.2).
+    private var refusesIdentity: Bool {
+        let reasons = ["certificate", "unknown ca", "handshake failure", "access denied", "decrypt error"]
+        return reason.contains("alert") && reasons.contains(where: reason.contains)
+    }
+}
+
+extension HTTPTransfer {
+    /// The one whose context libcurl gives back; it lives as long as its handle.
+    fileprivate static func behind(_ context: UnsafeMutableRawPointer?) -> HTTPTransfer? {
+        context.map { Unmanaged<HTTPTransfer>.fromOpaque($0).takeUnretainedValue() }
+    }
+}
+
+extension Duration {
+    /// At least one: none means no limit to libcurl.
+    fileprivate var wholeMilliseconds: Int {
+        let (seconds, attoseconds) = components
+        return max(1, Int(clamping: seconds) * 1000 + Int(attoseconds / 1_000_000_000_000_000))
+    }
+}

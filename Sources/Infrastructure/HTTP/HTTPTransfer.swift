@@ -1,0 +1,179 @@
+import Synchronization
+
+/// One exchange, between the thread on which libcurl works and the task that waits for the answer.
+final class HTTPTransfer: Sendable {
+    enum Mode: Hashable {
+        /// The answer at once, if it has no more bytes than this.
+        case whole(limit: Int)
+        /// Whatever has arrived.
+        case pieces
+        /// No answer, but the server's certificate.
+        case certificate
+        /// No answer, but the end of a handshake in which the server looks at our certificate first: not TLS 1.3.
+        case approval
+    }
+
+    /// What became of bytes that have arrived.
+    enum DeliveryResult {
+        case taken
+        /// The task has enough to do: they must come again.
+        case later
+        /// There are too many.
+        case refused
+    }
+
+    /// What the task waits for.
+    private enum AwaitedEvent {
+        case head, bytes, end
+    }
+
+    private struct State {
+        var head = HTTPStatusAndHeaders()
+        var hasHead = false
+        var bytes: [UInt8] = []
+        var isHeldBack = false
+        var certificate: String?
+        var end: Result<Void, any Error>?
+        var waiter: (mark: AwaitedEvent, continuation: CheckedContinuation<Void, Never>)?
+
+        func has(_ mark: AwaitedEvent) -> Bool {
+            switch mark {
+            case _ where end != nil: true
+            case .head: hasHead
+            case .bytes: !bytes.isEmpty
+            case .end: false
+            }
+        }
+
+        /// Whoever waits for what is there now.
+        mutating func takeWaiter() -> CheckedContinuation<Void, Never>? {
+            guard let waiter, has(waiter.mark) else { return nil }
+            self.waiter = nil
+            return waiter.continuation
+        }
+    }
+
+    /// So much is kept for a task that has not come for it.
+    private static let store = 4 << 20
+
+    let request: HTTPRequest
+    let way: HTTPOptions
+    let want: Mode
+    private let state = Mutex(State())
+
+    init(_ request: HTTPRequest, _ way: HTTPOptions, _ want: Mode) {
+        (self.request, self.way, self.want) = (request, way, want)
+    }
+
+    // MARK: On libcurl's thread
+
+    private func change<Value: Sendable>(_ body: (inout State) -> Value) -> Value {
+        let (value, waiter) = state.withLock { state in
+            let value = body(&state)
+            return (value, state.takeWaiter())
+        }
+        waiter?.resume()
+        return value
+    }
+
+    /// A line of the answer's head; an empty one ends it.
+    func take(header line: String) {
+        change { state in
+            guard !state.hasHead else { return }
+            if line.hasPrefix("HTTP/") {
+                let status = line.split(separator: " ").dropFirst().first.flatMap { Int($0) }
+                state.head = HTTPStatusAndHeaders(status: status ?? 0)
+            } else if let colon = line.firstIndex(of: ":") {
+                let value = line[line.index(after: colon)...].drop { $0 == " " }
+                state.head.headers[line[..<colon].lowercased()] = String(value)
+            } else if line.isEmpty {
+                let isOnItsWay = way.followsRedirects && state.head.leadsOn
+                state.hasHead = state.head.status >= 200 && !isOnItsWay
+            }
+        }
+    }
+
+    func take(_ bytes: UnsafeRawBufferPointer) -> DeliveryResult {
+        change { state in
+            guard state.hasHead else { return .taken }
+            switch want {
+            case .whole(let limit) where state.bytes.count + bytes.count > limit: return .refused
+            case .pieces where state.bytes.count >= Self.store:
+                state.isHeldBack = true
+                return .later
+            default: break
+            }
+            state.bytes.append(contentsOf: bytes)
+            return .taken
+        }
+    }
+
+    func take(certificate: String) { change { $0.certificate = certificate } }
+
+    /// Only the first end counts.
+    func end(_ end: Result<Void, any Error>) {
+        change { state in
+            if state.end == nil { state.end = end }
+        }
+    }
+
+    // MARK: In the task
+
+    var certificate: String? { state.withLock(\.certificate) }
+
+    /// Nil until the head of the response has arrived.
+    var status: Int? { state.withLock { $0.hasHead ? $0.head.status : nil } }
+
+    func head() async throws -> HTTPStatusAndHeaders {
+        await wait(for: .head)
+        return try state.withLock { state in
+            if !state.hasHead { try state.end?.get() }
+            return state.head
+        }
+    }
+
+    func end() async throws {
+        await wait(for: .end)
+        try state.withLock { try $0.end?.get() }
+    }
+
+    /// Everything, once all of it is there.
+    func rest() async throws -> [UInt8] {
+        try await end()
+        return state.withLock { state in
+            defer { state.bytes = [] }
+            return state.bytes
+        }
+    }
+
+    /// What has arrived since the last time; nil after the last byte.
+    func next() async throws -> [UInt8]? {
+        await wait(for: .bytes)
+        let (bytes, wasHeldBack) = try state.withLock { state in
+            if state.bytes.isEmpty { try state.end?.get() }
+            defer { (state.bytes, state.isHeldBack) = ([], false) }
+            return (state.bytes, state.isHeldBack)
+        }
+        if wasHeldBack { CurlThread.shared.order(.goOn(self)) }
+        return bytes.isEmpty ? nil : bytes
+    }
+
+    private func wait(for mark: AwaitedEvent) async {
+        await withTaskCancellationHandler {
+            await withCheckedContinuation { continuation in
+                let isThere = state.withLock { state in
+                    if !state.has(mark) { state.waiter = (mark, continuation) }
+                    return state.has(mark)
+                }
+                if isThere { continuation.resume() }
+            }
+        } onCancel: {
+            end(.failure(CancellationError()))
+        }
+    }
+}
+
+extension HTTPStatusAndHeaders {
+    /// Whether it only names another place to ask.
+    fileprivate var leadsOn: Bool { [301, 302, 303, 307, 308].contains(status) && headers["location"] != nil }
+}

@@ -1,0 +1,51 @@
+import CLibCrypto
+
+/// A certificate (RFC 5280), as far as it is looked at here.
+package struct X509Certificate: Hashable, Sendable {
+    /// The last second at which it is valid, since 1970.
+    package let end: Int64
+
+    /// All certificates of a text in PEM format, the first one foremost; none where one of them cannot be read.
+    package static func all(pem: String) -> [X509Certificate] {
+        pem.withCString { text in
+            let memory = BIO_new_mem_buf(text, -1)
+            defer { BIO_free(memory) }
+            return all(from: memory)
+        }
+    }
+
+    private static func all(from memory: OpaquePointer?) -> [X509Certificate] {
+        var all: [X509Certificate] = []
+        while let certificate = PEM_read_bio_X509(memory, nil, nil, nil) {
+            defer { X509_free(certificate) }
+            guard let end = end(of: certificate) else { return [] }
+            all.append(X509Certificate(end: end))
+        }
+        let isAtEnd = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE
+        ERR_clear_error()
+        return isAtEnd ? all : []
+    }
+
+    private static func end(of certificate: OpaquePointer) -> Int64? {
+        let epoch = ASN1_TIME_set(nil, 0)
+        defer { ASN1_TIME_free(epoch) }
+        var (days, seconds): (CInt, CInt) = (0, 0)
+        guard ASN1_TIME_diff(&days, &seconds, epoch, X509_get0_notAfter(certificate)) == 1 else { return nil }
+        return Int64(days) * 86_400 + Int64(seconds)
+    }
+
+    /// Whether a text holds a private key in PEM format that needs no passphrase.
+    package static func isKey(pem: String) -> Bool {
+        pem.withCString { text in
+            let memory = BIO_new_mem_buf(text, -1)
+            defer { BIO_free(memory) }
+            // Without a passphrase, the library would ask for one on the terminal.
+            let key = "".withCString {
+                PEM_read_bio_PrivateKey(memory, nil, nil, UnsafeMutableRawPointer(mutating: $0))
+            }
+            defer { EVP_PKEY_free(key) }
+            ERR_clear_error()
+            return key != nil
+        }
+    }
+}

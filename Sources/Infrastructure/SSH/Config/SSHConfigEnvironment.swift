@@ -1,0 +1,98 @@
+/// What a configuration refers to: the user, this machine, other files, names and commands.
+package struct SSHConfigEnvironment: Sendable {
+    package var home: String
+    package var localUser: String
+    package var userID: UInt32
+    /// This machine's own name.
+    package var machine: String
+    package var variable: @Sendable (_ name: String) -> String?
+    /// The home of another user; nil where there is no such user.
+    package var homeOf: @Sendable (_ user: String) -> String?
+    /// A file's content; nil where it cannot be read.
+    package var contents: @Sendable (_ path: String) -> String?
+    /// Whether only the user and root may write to a file.
+    package var isGuarded: @Sendable (_ path: String) -> Bool
+    /// The files whose paths match a glob(7) pattern, sorted.
+    package var matches: @Sendable (_ pattern: String) -> [String]
+    /// Whether a command ends with 0 in the user's shell.
+    package var succeeds: @Sendable (_ command: String) -> Bool
+    /// An address in its usual form; nil for what is none.
+    package var address: @Sendable (_ text: String) -> String?
+    /// Whether this machine has an address in a network such as `10.0.0.0/8`; nil for what is no network.
+    package var isInNetwork: @Sendable (_ network: String) -> Bool?
+    /// What `ssh -V` says of the installed program, such as `OpenSSH_9.2p1`; nil where there is none.
+    package var version: @Sendable () -> String?
+    /// The name that the resolver gives for another, empty where it gives none; nil for a name that does not resolve.
+    package var canonicalName: @Sendable (_ name: String) -> String?
+
+    package init(
+        home: String,
+        localUser: String,
+        userID: UInt32 = 0,
+        machine: String = "localhost",
+        variable: @escaping @Sendable (String) -> String? = { _ in nil },
+        homeOf: @escaping @Sendable (String) -> String? = { _ in nil },
+        contents: @escaping @Sendable (String) -> String? = { _ in nil },
+        isGuarded: @escaping @Sendable (String) -> Bool = { _ in true },
+        matches: @escaping @Sendable (String) -> [String] = { _ in [] },
+        succeeds: @escaping @Sendable (String) -> Bool = { _ in false },
+        address: @escaping @Sendable (String) -> String? = { _ in nil },
+        isInNetwork: @escaping @Sendable (String) -> Bool? = { _ in nil },
+        version: @escaping @Sendable () -> String? = { nil },
+        canonicalName: @escaping @Sendable (String) -> String? = { _ in nil }
+    ) {
+        self.home = home
+        self.localUser = localUser
+        self.userID = userID
+        self.machine = machine
+        self.variable = variable
+        self.homeOf = homeOf
+        self.contents = contents
+        self.isGuarded = isGuarded
+        self.matches = matches
+        self.succeeds = succeeds
+        self.address = address
+        self.isInNetwork = isInNetwork
+        self.version = version
+        self.canonicalName = canonicalName
+    }
+
+    /// This process's own.
+    ///
+    /// - Parameter isInNetwork: whether this machine has an address in a network; nil for what is no network.
+    package static func own(
+        home: String,
+        isInNetwork: @escaping @Sendable (String) -> Bool? = { _ in nil }
+    ) -> SSHConfigEnvironment {
+        SSHConfigEnvironment(
+            home: home,
+            localUser: POSIXCalls.userName,
+            userID: POSIXCalls.userID,
+            machine: POSIXCalls.hostName,
+            variable: { POSIXCalls.variable($0) },
+            homeOf: { POSIXCalls.home(of: $0) },
+            contents: { path in
+                guard let bytes = tryOrLog({ try POSIXCalls.contents(ofFile: path, limit: 1 << 20) }) else {
+                    return nil
+                }
+                return String(decoding: bytes, as: UTF8.self)
+            },
+            isGuarded: { POSIXCalls.isGuarded($0) },
+            matches: { POSIXCalls.files(matching: $0) },
+            succeeds: { LocalShellCommand.succeeds($0) },
+            address: { POSIXCalls.address($0) },
+            isInNetwork: isInNetwork,
+            version: { OpenSSHProgram.installedVersion },
+            canonicalName: { POSIXCalls.canonicalName($0) }
+        )
+    }
+
+    /// A path with its leading `~` or `~USER` replaced.
+    func absolute(_ path: String) -> String {
+        guard path.hasPrefix("~") else { return path }
+        let user = path.dropFirst().prefix { $0 != "/" }
+        guard let home = user.isEmpty ? home : homeOf(String(user)) else { return path }
+        let rest = path.dropFirst(user.count + 1).drop { $0 == "/" }
+        return home + (home.hasSuffix("/") ? "" : "/") + rest
+    }
+}

@@ -1,0 +1,92 @@
+// A line of a configuration file, taken apart as OpenSSH does it.
+
+/// The bytes of a line that are still to be read.
+struct SSHConfigLineScanner {
+    /// Nil once the last word was taken.
+    private(set) var rest: ArraySlice<UInt8>?
+
+    init(_ bytes: some Sequence<UInt8>) {
+        var bytes = Array(bytes)
+        while let last = bytes.last, Self.isBlank(last) || last == 0x0C { bytes.removeLast() }
+        rest = bytes[...]
+    }
+
+    var isEmpty: Bool { rest?.isEmpty != false }
+
+    /// All that is left as one text, after blanks and equals signs.
+    var text: String {
+        String(decoding: (rest ?? []).drop { Self.isBlank($0) || $0 == UInt8(ascii: "=") }, as: UTF8.self)
+    }
+
+    /// The next word: up to a blank, to one equals sign, or to the end of a quotation in double marks.
+    mutating func word() -> String? {
+        guard let line = rest else { return nil }
+        let ends: (UInt8) -> Bool = { Self.isBlank($0) || $0 == UInt8(ascii: "=") || $0 == UInt8(ascii: "\"") }
+        guard let end = line.firstIndex(where: ends) else {
+            rest = nil
+            return String(decoding: line, as: UTF8.self)
+        }
+        if line[end] == UInt8(ascii: "\"") { return quotation(from: end, in: line) }
+        rest = line[(end + 1)...].drop(while: Self.isBlank)
+        if line[end] != UInt8(ascii: "="), rest?.first == UInt8(ascii: "=") {
+            rest = rest?.dropFirst().drop(while: Self.isBlank)
+        }
+        return String(decoding: line[..<end], as: UTF8.self)
+    }
+
+    private mutating func quotation(from start: Int, in line: ArraySlice<UInt8>) -> String? {
+        let inside = line[(start + 1)...]
+        guard let end = inside.firstIndex(of: UInt8(ascii: "\"")) else {
+            rest = nil
+            return nil
+        }
+        rest = inside[(end + 1)...].drop(while: Self.isBlank)
+        return String(decoding: line[..<start] + inside[..<end], as: UTF8.self)
+    }
+
+    /// All words that are left, without a comment behind them. Quotation marks of both kinds and backslashes count as
+    /// they do for most options.
+    ///
+    /// - Returns: nil where a quotation has no end.
+    func words() -> [String]? {
+        var words: [String] = []
+        var rest = (rest ?? []).drop(while: Self.parts)
+        while let first = rest.first, first != UInt8(ascii: "#") {
+            guard let word = Self.word(&rest) else { return nil }
+            words.append(word)
+            rest = rest.drop(while: Self.parts)
+        }
+        return words
+    }
+
+    private static func word(_ rest: inout ArraySlice<UInt8>) -> String? {
+        var word: [UInt8] = []
+        var quote: UInt8?
+        while let byte = rest.first, quote != nil || !parts(byte) {
+            rest = rest.dropFirst()
+            if byte == UInt8(ascii: "\\"), let next = rest.first, escapes(next, isQuoted: quote != nil) {
+                word.append(next)
+                rest = rest.dropFirst()
+            } else if byte == quote {
+                quote = nil
+            } else if quote == nil, isMark(byte) {
+                quote = byte
+            } else {
+                word.append(byte)
+            }
+        }
+        return quote == nil ? String(decoding: word, as: UTF8.self) : nil
+    }
+
+    private static func escapes(_ byte: UInt8, isQuoted: Bool) -> Bool {
+        isMark(byte) || byte == UInt8(ascii: "\\") || (!isQuoted && byte == UInt8(ascii: " "))
+    }
+
+    private static func isMark(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "'") }
+
+    private static func parts(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
+
+    private static func isBlank(_ byte: UInt8) -> Bool {
+        parts(byte) || byte == UInt8(ascii: "\r") || byte == UInt8(ascii: "\n")
+    }
+}

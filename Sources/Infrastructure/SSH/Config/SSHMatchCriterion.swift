@@ -1,0 +1,105 @@
+/// A condition of a `Match` line.
+struct SSHMatchCriterion: Sendable {
+    enum Kind: Sendable {
+        case all
+        /// In the second pass through the files.
+        case final
+        /// Likewise, but asks for no second pass.
+        case canonical
+        case host(SSHConfigPatterns)
+        case originalHost(SSHConfigPatterns)
+        case user(SSHConfigPatterns)
+        case localUser(SSHConfigPatterns)
+        /// A command that ends well.
+        case exec(String)
+        /// Networks in which this machine has an address.
+        case localNetwork([String])
+        /// The value of `Tag`; empty for none.
+        case tagged(SSHConfigPatterns, isEmpty: Bool)
+        /// The version of the installed `ssh`.
+        case version(SSHConfigPatterns)
+        case sessionType(SSHConfigPatterns)
+        /// The command to run there; empty for none.
+        case command(SSHConfigPatterns, isEmpty: Bool)
+        /// One of a later OpenSSH, or a mistake.
+        case unknown(String)
+    }
+
+    let kind: Kind
+    let isNegated: Bool
+
+    /// Reads all criteria of a line.
+    ///
+    /// - Throws: what is wrong with them.
+    static func list(_ line: SSHConfigLineScanner) throws(ParseError) -> [SSHMatchCriterion] {
+        var line = line
+        var criteria: [SSHMatchCriterion] = []
+        while let word = line.word(), !word.isEmpty, !word.hasPrefix("#") {
+            let name = (word.hasPrefix("!") ? String(word.dropFirst()) : word).lowercased()
+            let kind = try kind(name, &line, after: criteria.count)
+            criteria.append(SSHMatchCriterion(kind: kind, isNegated: word.hasPrefix("!")))
+            if name == "all" { break }
+        }
+        if criteria.isEmpty { throw ParseError(text: "Match has no criterion") }
+        return criteria
+    }
+
+    struct ParseError: Error {
+        let text: String
+    }
+
+    private static func kind(
+        _ name: String,
+        _ line: inout SSHConfigLineScanner,
+        after count: Int
+    ) throws(ParseError) -> Kind {
+        switch name {
+        case "all":
+            let next = line.word() ?? ""
+            if count <= 1, next.isEmpty || next.hasPrefix("#") { return .all }
+            throw ParseError(text: "Match all stands alone, or after `final` or `canonical`")
+        case "final": return .final
+        case "canonical": return .canonical
+        default: break
+        }
+        let value = line.word()
+        guard let value, !value.isEmpty || mayBeEmpty.contains(name), !value.hasPrefix("#") else {
+            if !names.contains(name) { return .unknown(name) }
+            throw ParseError(text: "Match \(name) has no value")
+        }
+        switch name {
+        case "host": return .host(SSHConfigPatterns(list: value, ignoresCase: true))
+        case "originalhost": return .originalHost(SSHConfigPatterns(list: value, ignoresCase: true))
+        case "user": return .user(SSHConfigPatterns(list: value))
+        case "localuser": return .localUser(SSHConfigPatterns(list: value))
+        case "exec": return .exec(value)
+        case "localnetwork": return .localNetwork(value.split(separator: ",").map(String.init))
+        case "tagged": return .tagged(SSHConfigPatterns(list: value), isEmpty: value.isEmpty)
+        case "version": return .version(SSHConfigPatterns(list: value))
+        case "sessiontype": return .sessionType(SSHConfigPatterns(list: value))
+        case "command": return .command(SSHConfigPatterns(list: value), isEmpty: value.isEmpty)
+        default: return .unknown(name)
+        }
+    }
+
+    private static let mayBeEmpty = ["tagged", "command"]
+
+    /// Those of OpenSSH 10 that have a value.
+    static let names = [
+        "host", "originalhost", "user", "localuser", "exec", "localnetwork", "tagged", "version", "sessiontype",
+        "command",
+    ]
+}
+
+extension SSHMatchCriterion.Kind {
+    /// Why nobody can tell whether it holds.
+    var doubt: String {
+        switch self {
+        case .unknown(let name):
+            "Match \(name) is unknown, and the block may count here: use \(SSHMatchCriterion.names.joined(separator: ", ")),"
+                + " final or all"
+        case .version: "Match version needs the program ssh, which is not installed: install it, or leave the line out"
+        default: "Match localnetwork takes networks such as 10.0.0.0/8: correct it"
+        }
+    }
+}

@@ -1,0 +1,165 @@
+// A libssh2 session: the C calls, each as a step that never blocks.
+import CLibSSH2
+import Synchronization
+
+/// One libssh2 session over a ``Wire``. It stays on one event loop, as libssh2 demands.
+final class LibSSH2Session: SSHChannelProvider {
+    /// How many there are in this process.
+    static let live = Atomic<Int>(0)
+
+    let wire = SSHSessionBuffers()
+    private let raw: OpaquePointer
+    private let known: KnownHostKeyTypes
+    private let isAlone: Bool
+    /// A login by a signer waits for the server or its signature.
+    private var isLoggingIn = false
+
+    /// - Parameters:
+    ///   - known: what is known of the server's keys. Types that are listed are preferred.
+    ///   - isAlone: whether nothing else could ask the server for a key that libssh2 cannot ask for.
+    init(_ known: KnownHostKeyTypes, isAlone: Bool = true) throws(SSHError) {
+        guard LibSSH2.initialisation == 0 else {
+            throw .libraryUnavailable(reason: "initialisation failed, code \(LibSSH2.initialisation)")
+        }
+        let context = Unmanaged.passUnretained(wire).toOpaque()
+        let raw =
+            LibSSH2.signsRSAWithSHA2
+            ? libssh2_session_init_ex(nil, nil, nil, context)
+            : libssh2_session_init_ex(
+                LibSSH2AuthWorkaroundAllocator.allocate,
+                LibSSH2AuthWorkaroundAllocator.free,
+                LibSSH2AuthWorkaroundAllocator.reallocate,
+                context
+            )
+        guard let raw else {
+            throw .libraryUnavailable(reason: "no session could be created")
+        }
+        self.raw = raw
+        self.known = known
+        self.isAlone = isAlone
+        wire.greeting = SSHHandshakeParser()
+        Self.live.add(1, ordering: .relaxed)
+        libssh2_session_set_blocking(raw, 0)
+        SSHSessionBuffers.attachCallbacks(to: raw)
+        for kind in SSHAlgorithmKind.allCases {
+            let names = LibSSH2.offer(kind, listedTypes: known.keyTypes).joined(separator: ",")
+            libssh2_session_method_pref(raw, kind.method, names)
+        }
+    }
+
+    /// Cuts the wire first: libssh2 then waits for no answers, so one call frees everything.
+    deinit {
+        wire.isCut = true
+        libssh2_session_free(raw)
+        Self.live.subtract(1, ordering: .relaxed)
+    }
+
+    var hasBanner: Bool {
+        libssh2_session_banner_get(raw) == nil ? wire.holdsBanner : hasReadBanner
+    }
+
+    var hasReadBanner: Bool {
+        libssh2_session_banner_get(raw).map { String(cString: $0).hasPrefix("SSH-") } ?? false
+    }
+
+    /// Why no handshake can lead to a server that is trusted. Found once, when the server has offered its algorithms.
+    func findGap() -> SSHAlgorithmMismatch? {
+        guard let algorithms = wire.greeting?.algorithms else { return nil }
+        wire.greeting = nil
+        return LibSSH2.gap(to: algorithms, isAlone ? KnownHostKeyTypes() : known)
+    }
+
+    func handshake() -> NonBlockingResult<SSHPublicKey> {
+        switch step(libssh2_session_handshake(raw, POSIXCalls.placeholderSocket)) {
+        case .later: return .later
+        case .failed(let failure): return .failed(failure)
+        case .done:
+            var (length, type) = (0, CInt(0))
+            guard let bytes = libssh2_session_hostkey(raw, &length, &type),
+                let key = SSHPublicKey(blob: Array(UnsafeRawBufferPointer(start: bytes, count: length)))
+            else { return .failed(LibSSH2Error(code: LIBSSH2_ERROR_HOSTKEY_INIT, message: "no host key")) }
+            return .done(key)
+        }
+    }
+
+    func authenticate(user: String, with key: SSHPrivateKey) -> NonBlockingResult<Void> {
+        step(
+            libssh2_userauth_publickey_frommemory(
+                raw,
+                user,
+                user.utf8.count,
+                key.publicLine,
+                key.publicLine?.utf8.count ?? 0,
+                key.text,
+                key.text.utf8.count,
+                key.passphrase
+            )
+        )
+    }
+
+    /// Asks again, with the same signer, after "later".
+    func authenticate(user: String, with signer: some LibSSH2AuthCallbackSigner) -> NonBlockingResult<Void> {
+        if !isLoggingIn {
+            let banner = libssh2_session_banner_get(raw).map { String(cString: $0) } ?? ""
+            wire.draft = LibSSH2AuthAlgorithmWorkaround(showing: signer.shown, to: banner)
+        }
+        let step = step(signer.authenticate(user, raw, wire.draft))
+        if case .later = step { isLoggingIn = true } else { (isLoggingIn, wire.draft) = (false, nil) }
+        return step
+    }
+
+    /// The login methods that the server offers; empty when it let the user in without any.
+    func offeredMethods(user: String) -> NonBlockingResult<[String]> {
+        if let list = libssh2_userauth_list(raw, user, CUnsignedInt(user.utf8.count)) {
+            return .done(String(cString: list).split(separator: ",").map(String.init))
+        }
+        if isAuthenticated { return .done([]) }
+        return lastStep()
+    }
+
+    var isAuthenticated: Bool { libssh2_userauth_authenticated(raw) != 0 }
+
+    func openChannel() -> NonBlockingResult<any SessionChannel> { openChannel("session") }
+
+    /// - Parameter kind: a server refuses one that it does not know, which shows that it is alive.
+    func openChannel(_ kind: String) -> NonBlockingResult<any SessionChannel> {
+        let window = CUnsignedInt(2 * 1_024 * 1_024)
+        let packet = CUnsignedInt(32_768)
+        return opened(
+            libssh2_channel_open_ex(raw, kind, CUnsignedInt(kind.utf8.count), window, packet, nil, 0)
+        )
+    }
+
+    func openConnection(host: String, port: Int) -> NonBlockingResult<any SessionChannel> {
+        opened(libssh2_channel_direct_tcpip_ex(raw, host, CInt(port), "127.0.0.1", 0))
+    }
+
+    private func opened(_ channel: OpaquePointer?) -> NonBlockingResult<any SessionChannel> {
+        channel.map { .done(LibSSH2Channel(session: self, raw: $0)) } ?? lastStep()
+    }
+
+    func disconnect() {
+        _ = libssh2_session_disconnect_ex(raw, SSH_DISCONNECT_BY_APPLICATION, "closed by the client", "")
+    }
+
+    /// Frees memory that libssh2 handed out.
+    func release(_ memory: UnsafeMutableRawPointer) { libssh2_free(raw, memory) }
+
+    func step(_ code: CInt) -> NonBlockingResult<Void> {
+        if code == LIBSSH2_ERROR_EAGAIN { return .later }
+        return code < 0 ? .failed(failure(code)) : .done(())
+    }
+
+    func failure(_ code: CInt) -> LibSSH2Error {
+        var text: UnsafeMutablePointer<CChar>?
+        var length: CInt = 0
+        let last = libssh2_session_last_error(raw, &text, &length, 0)
+        let message = last == code ? text.map { String(cString: $0) } : nil
+        return LibSSH2Error(code: code, message: message ?? "libssh2 error \(code)")
+    }
+
+    private func lastStep<Value>() -> NonBlockingResult<Value> {
+        let code = libssh2_session_last_errno(raw)
+        return code == LIBSSH2_ERROR_EAGAIN ? .later : .failed(failure(code))
+    }
+}

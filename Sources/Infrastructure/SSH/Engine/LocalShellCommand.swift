@@ -1,0 +1,93 @@
+// Commands that a configuration names, run by the user's own shell.
+#if canImport(Darwin)
+import Darwin
+#elseif canImport(Musl)
+import Musl
+#else
+import Glibc
+#endif
+
+enum LocalShellCommand {
+    static var ownShell: String {
+        let own = POSIXCalls.variable("SHELL") ?? ""
+        return own.isEmpty ? "/bin/sh" : own
+    }
+
+    /// Whether it ends with 0. Waits for that.
+    static func succeeds(_ command: String) -> Bool {
+        let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
+        defer { POSIXCalls.closeFile(nothing) }
+        guard let id = tryOrLog({ try start(command, input: nothing, output: nothing, errors: 2) }) else {
+            return false
+        }
+        var status: CInt = 0
+        while waitpid(id, &status, 0) < 0, errno == EINTR {}
+        return status == 0
+    }
+
+    /// What a short command says on its error stream. Waits for its end.
+    static func errors(of command: String) -> String {
+        let (nothing, errors) = (open("/dev/null", O_RDWR | O_CLOEXEC), POSIXCalls.temporaryFile())
+        defer { for file in [nothing, errors] { POSIXCalls.closeFile(file) } }
+        guard let id = tryOrLog({ try start(command, by: "/bin/sh", input: nothing, output: nothing, errors: errors) })
+        else {
+            return ""
+        }
+        var status: CInt = 0
+        while waitpid(id, &status, 0) < 0, errno == EINTR {}
+        var bytes = [UInt8](repeating: 0, count: 1_024)
+        let count = pread(errors, &bytes, bytes.count, 0)
+        return String(decoding: bytes.prefix(max(count, 0)), as: UTF8.self)
+    }
+
+    /// - Returns: the process, which has to be waited for.
+    static func start(
+        _ command: String,
+        by shell: String = ownShell,
+        input: CInt,
+        output: CInt,
+        errors: CInt
+    ) throws(SystemCallError) -> pid_t {
+        #if canImport(Darwin)
+        var actions: posix_spawn_file_actions_t?
+        var attributes: posix_spawnattr_t?
+        #else
+        var actions = posix_spawn_file_actions_t()
+        var attributes = posix_spawnattr_t()
+        #endif
+        posix_spawn_file_actions_init(&actions)
+        posix_spawnattr_init(&attributes)
+        defer {
+            posix_spawn_file_actions_destroy(&actions)
+            posix_spawnattr_destroy(&attributes)
+        }
+        for (own, number) in [(input, CInt(0)), (output, 1), (errors, 2)] {
+            posix_spawn_file_actions_adddup2(&actions, own, number)
+        }
+        // A connection of this process would stay open in that one.
+        for descriptor in openDescriptors() { posix_spawn_file_actions_addclose(&actions, descriptor) }
+        // The threads of the concurrency runtime block signals, and a child would inherit that.
+        var (none, all) = (sigset_t(), sigset_t())
+        sigemptyset(&none)
+        sigfillset(&all)
+        posix_spawnattr_setsigmask(&attributes, &none)
+        posix_spawnattr_setsigdefault(&attributes, &all)
+        // Ctrl-C is for this process alone, which ends its connections itself.
+        posix_spawnattr_setflags(
+            &attributes,
+            Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP)
+        )
+        let words = [shell, "-c", command].map { (word: String) in strdup(word) }
+        defer { for word in words { free(word) } }
+        var id: pid_t = 0
+        let code = posix_spawn(&id, shell, &actions, &attributes, words + [nil], environ)
+        guard code == 0 else { throw SystemCallError(code: code) }
+        return id
+    }
+
+    /// All but the three that every program has.
+    private static func openDescriptors() -> [CInt] {
+        POSIXCalls.files(matching: "/dev/fd/*").compactMap { $0.split(separator: "/").last.flatMap { CInt($0) } }
+            .filter { $0 > 2 }
+    }
+}

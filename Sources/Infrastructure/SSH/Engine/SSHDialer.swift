@@ -1,0 +1,167 @@
+// The connection under a session: TCP, or a command that makes one.
+import NIOCore
+import NIOPosix
+
+#if canImport(Darwin)
+import Darwin
+#elseif canImport(Musl)
+import Musl
+#else
+import Glibc
+#endif
+
+/// Opens a connection to a server for one user of it.
+struct SSHDialer<User: SSHTransportDelegate>: Sendable {
+    let endpoint: SSHEndpoint
+    let timeouts: SSHTimeouts
+    /// Makes the user of a connection, on its event loop.
+    let makeUser: @Sendable (any EventLoop) throws -> User
+
+    /// The user of a connection that stands.
+    func connect(on loop: any EventLoop) async throws -> NIOLoopBound<User> {
+        do {
+            let users = ClientBox.makeEmptyBox(valueType: [ObjectIdentifier: User].self, eventLoop: loop)
+            let opening = endpoint.proxyCommand.map { open(by: $0, on: loop, users: users) }
+            let user = (opening ?? open(on: loop, users: users)).flatMapThrowing { channel in
+                guard let user = users.value?[ObjectIdentifier(channel)] else {
+                    throw SSHError.connectionClosed(endpoint)
+                }
+                return NIOLoopBound(user, eventLoop: loop)
+            }
+            return try await Self.abandonable(user, on: loop)
+        } catch {
+            throw explain(error)
+        }
+    }
+
+    /// The user of each attempt; a host name may lead to several. A pipeline forgets its handlers when the channel
+    /// closes, and a busy server may close it before anyone could ask.
+    private typealias ClientBox = NIOLoopBoundBox<[ObjectIdentifier: User]?>
+
+    private func open(on loop: any EventLoop, users: ClientBox) -> EventLoopFuture<any Channel> {
+        var bootstrap = keepalive(ClientBootstrap(group: loop))
+            .connectTimeout(TimeAmount(timeouts.connect))
+            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+            .channelOption(.writeBufferWaterMark, value: Self.waterMark)
+            .channelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture { try prepare(channel, users) }
+            }
+        if let own = endpoint.bindAddress {
+            guard let address = tryOrLog({ try SocketAddress(ipAddress: own, port: 0) }) else {
+                return loop.makeFailedFuture(SSHError.notDialled(endpoint, reason: "BindAddress \(own) is no address"))
+            }
+            bootstrap = bootstrap.bind(to: address)
+        }
+        // An address needs no resolver, which would occupy a thread.
+        if let address = try? SocketAddress(ipAddress: endpoint.host, port: endpoint.port) {
+            return bootstrap.connect(to: address)
+        }
+        return bootstrap.connect(host: endpoint.host, port: endpoint.port)
+    }
+
+    private static var waterMark: ChannelOptions.Types.WriteBufferWaterMark { .init(low: 131_072, high: 524_288) }
+
+    private func prepare(_ channel: any Channel, _ users: ClientBox, _ proxy: ProxyCommandProcess? = nil) throws {
+        let user = try makeUser(channel.eventLoop)
+        if let proxy {
+            user.silence = { [endpoint] in .notDialled(endpoint, reason: "ProxyCommand ended\(proxy.lastWords)") }
+        }
+        users.value = (users.value ?? [:]).merging([ObjectIdentifier(channel): user]) { $1 }
+        try channel.pipeline.syncOperations.addHandler(TCPTransport(user))
+    }
+
+    private func open(by command: String, on loop: any EventLoop, users: ClientBox) -> EventLoopFuture<any Channel> {
+        let proxy: ProxyCommandProcess
+        do { proxy = try ProxyCommandProcess(command) } catch {
+            let reason = "ProxyCommand does not start: \(error.reason)"
+            return loop.makeFailedFuture(SSHError.notDialled(endpoint, reason: reason))
+        }
+        let channel = NIOPipeBootstrap(group: loop)
+            .channelOption(.writeBufferWaterMark, value: Self.waterMark)
+            .channelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture { try prepare(channel, users, proxy) }
+            }
+            .takingOwnershipOfDescriptors(input: proxy.output, output: proxy.input)
+        channel.whenFailure { _ in
+            proxy.abandon()
+            proxy.end(on: loop)
+        }
+        channel.whenSuccess { $0.closeFuture.whenComplete { _ in proxy.end(on: loop) } }
+        return channel
+    }
+
+    private func keepalive(_ bootstrap: ClientBootstrap) -> ClientBootstrap {
+        let seconds = Int(clamping: max(timeouts.keepalive.components.seconds, 1))
+        let probes = 3
+        let enabled = bootstrap.channelOption(.socketOption(.so_keepalive), value: 1)
+        #if canImport(Darwin)
+        return enabled.channelOption(.tcpOption(.init(rawValue: TCP_KEEPALIVE)), value: seconds)
+        #else
+        // The user timeout covers the case that keep-alive does not: sent bytes that are never acknowledged.
+        return
+            enabled
+            .channelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: seconds)
+            .channelOption(.tcpOption(.init(rawValue: TCP_KEEPINTVL)), value: seconds)
+            .channelOption(.tcpOption(.init(rawValue: TCP_KEEPCNT)), value: probes)
+            .channelOption(.tcpOption(.init(rawValue: TCP_USER_TIMEOUT)), value: seconds * 1_000 * (probes + 1))
+        #endif
+    }
+
+    /// Waits for a connection. When the task is cancelled first, the connection is closed as soon as it comes.
+    private static func abandonable(
+        _ opening: EventLoopFuture<NIOLoopBound<User>>,
+        on loop: any EventLoop
+    ) async throws -> NIOLoopBound<User> {
+        let promise = loop.makePromise(of: NIOLoopBound<User>.self)
+        let isAbandoned = NIOLoopBoundBox.makeEmptyBox(valueType: Bool.self, eventLoop: loop)
+        opening.hop(to: loop).whenComplete { outcome in
+            if isAbandoned.value == true {
+                if case .success(let user) = outcome { user.value.leave() }
+            } else {
+                isAbandoned.value = false
+                promise.completeWith(outcome)
+            }
+        }
+        return try await withTaskCancellationHandler {
+            try await promise.futureResult.get()
+        } onCancel: {
+            loop.execute {
+                guard isAbandoned.value == nil else { return }
+                isAbandoned.value = true
+                promise.fail(CancellationError())
+            }
+        }
+    }
+
+    private func explain(_ error: any Error) -> any Error {
+        switch error {
+        case let error as SSHError: error
+        case is CancellationError: error
+        case let error as IOError: explain(error)
+        case let error as ChannelError:
+            if case .connectTimeout = error {
+                SSHError.timedOut(endpoint, .connect, after: timeouts.connect)
+            } else {
+                SSHError.unreachable(endpoint, reason: String(describing: error))
+            }
+        case let error as NIOConnectionError: explain(error)
+        default: SSHError.unreachable(endpoint, reason: String(describing: error))
+        }
+    }
+
+    private func explain(_ error: IOError) -> SSHError {
+        if let own = endpoint.bindAddress, error.errnoCode == POSIXCalls.addressNotAvailable {
+            return .notDialled(endpoint, reason: "BindAddress \(own) is no address of this machine")
+        }
+        return error.errnoCode == POSIXCalls.connectionRefused
+            ? .connectionRefused(endpoint)
+            : .unreachable(endpoint, reason: POSIXCalls.message(ofErrno: error.errnoCode))
+    }
+
+    /// A name may stand for several addresses: the last failure speaks for them, or the resolver's.
+    private func explain(_ error: NIOConnectionError) -> any Error {
+        if let last = error.connectionErrors.last { return explain(last.error) }
+        let resolver = error.dnsAError ?? error.dnsAAAAError
+        return SSHError.unreachable(endpoint, reason: resolver.map { _ in "the name does not resolve" } ?? "no address")
+    }
+}

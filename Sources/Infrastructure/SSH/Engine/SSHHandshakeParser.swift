@@ -1,0 +1,117 @@
+// What a server says before its connection is encrypted (RFC 4253, sections 4.2, 6 and 7).
+import NIOCore
+
+/// Follows a server's bytes from its banner until its host key has passed.
+struct SSHHandshakeParser {
+    /// The algorithms that the server offers; nil until they have arrived.
+    private(set) var algorithms: SSHServerAlgorithms?
+    /// The key by which the server identifies itself; nil until it has arrived.
+    private(set) var hostKey: SSHPublicKey?
+    private var rest = ByteBuffer()
+    /// Up to where no line ends.
+    private var searched = 0
+    private(set) var hasBanner = false
+    /// Nothing more can be read: the rest is encrypted, or no SSH.
+    private var isOver = false
+
+    private enum Message {
+        static let algorithms: UInt8 = 20
+        static let newKeys: UInt8 = 21
+        /// The server's answer in a key exchange begins with its host key: 31 in most methods, 33 where the server also
+        /// chooses the group (RFC 4419).
+        static let keyExchangeReplies: ClosedRange<UInt8> = 31...33
+        static let longest = 262_144
+        static let longestLine = 65_536
+    }
+
+    mutating func append(_ bytes: ByteBuffer) {
+        guard !isOver else { return }
+        rest.writeImmutableBuffer(bytes)
+        if !hasBanner { skipBanner() }
+        while hasBanner, !isOver, let packet = nextPacket() { take(packet) }
+        if isOver { rest = ByteBuffer() }
+    }
+
+    /// Other lines may come before the banner.
+    private mutating func skipBanner() {
+        while !hasBanner, let end = rest.readableBytesView[searched...].firstIndex(of: UInt8(ascii: "\n")) {
+            let line = rest.readSlice(length: end - rest.readerIndex + 1).map { String(buffer: $0) }
+            hasBanner = line?.hasPrefix("SSH-") == true
+            searched = rest.readerIndex
+        }
+        searched = rest.writerIndex
+        if !hasBanner, rest.readableBytes > Message.longestLine { isOver = true }
+    }
+
+    private mutating func nextPacket() -> ByteBuffer? {
+        guard let length = rest.getInteger(at: rest.readerIndex, as: UInt32.self) else { return nil }
+        guard length > 1, length <= Message.longest else {
+            isOver = true
+            return nil
+        }
+        guard rest.readableBytes >= Int(length) + 4 else { return nil }
+        rest.moveReaderIndex(forwardBy: 4)
+        guard var packet = rest.readSlice(length: Int(length)), let padding = packet.readInteger(as: UInt8.self) else {
+            return nil
+        }
+        return packet.readSlice(length: max(packet.readableBytes - Int(padding), 0))
+    }
+
+    private mutating func take(_ packet: ByteBuffer) {
+        var packet = packet
+        guard let kind = packet.readInteger(as: UInt8.self) else { return }
+        switch kind {
+        case Message.algorithms: algorithms = SSHServerAlgorithms(packet)
+        case Message.newKeys: isOver = true
+        case Message.keyExchangeReplies:
+            guard let key = packet.readSSHString().flatMap({ SSHPublicKey(blob: Array($0.readableBytesView)) }) else {
+                return
+            }
+            hostKey = key
+            isOver = true
+        default: break
+        }
+    }
+}
+
+/// The kinds of algorithms on which both sides must agree, in the order of SSH_MSG_KEXINIT (RFC 4253, section 7.1).
+enum SSHAlgorithmKind: Int, CaseIterable {
+    case keyExchange
+    case hostKey
+    case cipherToServer
+    case cipherToClient
+    case codeToServer
+    case codeToClient
+
+    /// As messages name it, and the keyword of sshd_config that sets it.
+    var text: (name: String, keyword: String) {
+        switch self {
+        case .keyExchange: ("key exchange", "KexAlgorithms")
+        case .hostKey: ("host key algorithm", "HostKeyAlgorithms")
+        case .cipherToServer, .cipherToClient: ("cipher", "Ciphers")
+        case .codeToServer, .codeToClient: ("MAC", "MACs")
+        }
+    }
+}
+
+/// The algorithms that a server offers, for each kind.
+struct SSHServerAlgorithms: Sendable {
+    private let lists: [[String]]
+
+    /// - Parameter message: an SSH_MSG_KEXINIT without its number.
+    /// - Returns: nil for a damaged one.
+    init?(_ message: ByteBuffer) {
+        var message = message
+        message.moveReaderIndex(forwardBy: min(Self.cookieLength, message.readableBytes))
+        var lists: [[String]] = []
+        for _ in SSHAlgorithmKind.allCases {
+            guard let list = message.readSSHString() else { return nil }
+            lists.append(String(buffer: list).split(separator: ",").map(String.init))
+        }
+        self.lists = lists
+    }
+
+    private static let cookieLength = 16
+
+    subscript(kind: SSHAlgorithmKind) -> [String] { lists[kind.rawValue] }
+}

@@ -1,0 +1,79 @@
+// A channel of one session as the transport of another: what a jump host is.
+import NIOCore
+
+/// Lives on the event loop that both sessions share.
+final class JumpHostTransport: SSHStreamConsumer, SSHTransport {
+    private let user: any SSHTransportDelegate
+    private var stream: SSHByteStream?
+    private var opening: EventLoopPromise<Void>?
+
+    init(_ user: any SSHTransportDelegate, opening: EventLoopPromise<Void>) {
+        self.user = user
+        self.opening = opening
+        user.transport = self
+    }
+
+    /// Opens the stream on the jump host's session.
+    func start(_ stream: SSHByteStream, on jump: SSHSessionDriver, limit: Duration) {
+        self.stream = stream
+        let timeout = SSHError.timedOut(user.endpoint, .connect, after: limit)
+        jump.start(stream, limit: limit, timeout: timeout)
+    }
+
+    // MARK: Transport
+
+    func send(_ bytes: ByteBuffer) {
+        guard let stream else { return }
+        stream.write(bytes)
+        if stream.isFull { user.isCongested = true }
+    }
+
+    func close() { stream?.close(nil) }
+
+    // MARK: StreamConsumer
+
+    func streamOpened() {
+        opening?.succeed()
+        opening = nil
+    }
+
+    func streamReceived(_ bytes: ByteBuffer) { user.append(bytes) }
+
+    func streamReadComplete() { user.drive() }
+
+    func streamWritable() { user.isCongested = false }
+
+    func streamEnded(_ error: (any Error)?) {
+        stream = nil
+        opening?.fail(error ?? SSHError.connectionClosed(user.endpoint))
+        opening = nil
+        user.transportClosed(reason: error.map { "\($0)" })
+    }
+}
+
+extension SSHConnection {
+    /// The user of a connection that this server makes.
+    func dial<User: SSHTransportDelegate>(
+        _ endpoint: SSHEndpoint,
+        timeouts: SSHTimeouts,
+        _ makeUser: @escaping @Sendable (any EventLoop) throws -> User
+    ) async throws -> NIOLoopBound<User> {
+        let id = nextID()
+        let made = loop.makePromise(of: NIOLoopBound<User>.self)
+        try await perform { (jump, opening: EventLoopPromise<Void>) in
+            let user: User
+            do { user = try makeUser(jump.loop) } catch {
+                made.fail(error)
+                return opening.fail(error)
+            }
+            made.succeed(NIOLoopBound(user, eventLoop: jump.loop))
+            let transport = JumpHostTransport(user, opening: opening)
+            let address = SSHByteStream.Destination.address(host: endpoint.host, port: endpoint.port)
+            let stream = SSHByteStream(id: id, to: address, on: jump, consumer: transport)
+            transport.start(stream, on: jump, limit: timeouts.connect)
+        } onCancel: { jump in
+            jump.stop(id, CancellationError())
+        }
+        return try await made.futureResult.get()
+    }
+}

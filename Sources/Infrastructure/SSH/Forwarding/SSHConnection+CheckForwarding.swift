@@ -1,0 +1,48 @@
+import NIOCore
+
+extension SSHConnection {
+    /// Lets the server connect to `host` and `port`, and hang up again.
+    ///
+    /// - Throws: ``SSHError/forwardingRefused(_:to:reason:)`` where it cannot, `.timedOut` after `limit`, or what has
+    ///   become of the connection itself.
+    package func knock(at host: String, port: Int, limit: Duration) async throws {
+        try await log.measure("tcp-check", ["to": "\(host):\(port)"]) {
+            try await openStream(to: host, port: port, limit: limit)
+        }
+    }
+
+    private func openStream(to host: String, port: Int, limit: Duration) async throws {
+        let id = nextID()
+        try await perform { (engine: SSHSessionDriver, promise: EventLoopPromise<Void>) in
+            let visitor = StreamOpenObserver(promise)
+            let stream = SSHByteStream(id: id, to: .address(host: host, port: port), on: engine, consumer: visitor)
+            visitor.stream = stream
+            engine.start(stream, limit: limit, timeout: SSHError.timedOut(engine.endpoint, .forwarding, after: limit))
+        } onCancel: { engine in
+            engine.stop(id, CancellationError())
+        }
+    }
+}
+
+/// Wants to know that a stream was opened, and nothing more. Lives on the session's event loop.
+private final class StreamOpenObserver: SSHStreamConsumer {
+    weak var stream: SSHByteStream?
+    private var promise: EventLoopPromise<Void>?
+
+    init(_ promise: EventLoopPromise<Void>) { self.promise = promise }
+
+    func streamOpened() {
+        promise?.succeed()
+        promise = nil
+        stream?.close(nil)
+    }
+
+    func streamReceived(_ bytes: ByteBuffer) {}
+    func streamReadComplete() {}
+    func streamWritable() {}
+
+    func streamEnded(_ error: (any Error)?) {
+        promise?.fail(error ?? ChannelError.eof)
+        promise = nil
+    }
+}

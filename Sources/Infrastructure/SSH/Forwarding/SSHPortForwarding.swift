@@ -1,0 +1,169 @@
+// Local port forwarding: connections to a port here come out at the server's side.
+import NIOCore
+import NIOPosix
+
+/// A port of this machine's loopback whose connections the server carries on.
+package final class SSHPortForwarding: Sendable {
+    /// The port on 127.0.0.1.
+    package let port: Int
+    private let listener: any Channel
+    private let children: NIOLoopBound<ForwardedConnections>
+
+    init(_ listener: any Channel, port: Int, children: NIOLoopBound<ForwardedConnections>) {
+        self.listener = listener
+        self.port = port
+        self.children = children
+    }
+
+    /// Whether it still takes connections: not once the connection that carries them is gone.
+    package var isOpen: Bool { listener.isActive }
+
+    /// Stops listening and closes every connection. Closing twice is fine.
+    package func close() async {
+        let children = children
+        await tryOrLog { try await listener.close().get() }
+        await tryOrLog {
+            try await listener.eventLoop.flatSubmit { children.value.closeAll(on: self.listener.eventLoop) }.get()
+        }
+    }
+}
+
+extension SSHConnection {
+    /// Listens on a free port of the loopback; each connection to it goes through the server to `host` and `port`.
+    ///
+    /// - Parameters:
+    ///   - connectLimit: how long the server may take to connect.
+    ///   - onFailure: called on the event loop when a connection could not be made from the server.
+    /// - Throws: ``SSHError/portUnusable(reason:)``.
+    package func forward(
+        to host: String,
+        port: Int,
+        connectLimit: Duration = .seconds(10),
+        onFailure: (@Sendable (any Error) -> Void)? = nil
+    ) async throws -> SSHPortForwarding {
+        log.record("forward", ["to": "\(host):\(port)"])
+        let children = try await openConnections()
+        let destination = SSHByteStream.Destination.address(host: host, port: port)
+        let bootstrap = listener(to: destination, children, connectLimit: connectLimit, onFailure: onFailure)
+            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+            .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+        do {
+            let listener = try await bootstrap.bind(host: "127.0.0.1", port: 0).get()
+            closing.whenComplete { _ in listener.close(promise: nil) }
+            return SSHPortForwarding(listener, port: listener.localAddress?.port ?? 0, children: children)
+        } catch {
+            let reason = (error as? IOError).map { POSIXCalls.message(ofErrno: $0.errnoCode) } ?? "\(error)"
+            throw SSHError.portUnusable(reason: reason)
+        }
+    }
+
+    /// For what a listener is to accept.
+    func openConnections() async throws -> NIOLoopBound<ForwardedConnections> {
+        try await loop.submit { [loop] in NIOLoopBound(ForwardedConnections(), eventLoop: loop) }.get()
+    }
+
+    /// Gives each connection that it accepts a stream of its own.
+    func listener(
+        to destination: SSHByteStream.Destination,
+        _ children: NIOLoopBound<ForwardedConnections>,
+        connectLimit: Duration,
+        onFailure: (@Sendable (any Error) -> Void)?
+    ) -> ServerBootstrap {
+        let engine = engine
+        return ServerBootstrap(group: loop)
+            .childChannelOption(.allowRemoteHalfClosure, value: true)
+            .childChannelInitializer { [self] channel in
+                let id = nextID()
+                return channel.eventLoop.makeCompletedFuture {
+                    children.value.add(channel)
+                    let socket = ForwardedSocket(channel, onFailure: onFailure)
+                    let stream = SSHByteStream(id: id, to: destination, on: engine.value, consumer: socket)
+                    try channel.pipeline.syncOperations.addHandler(socket)
+                    socket.start(stream, on: engine.value, limit: connectLimit)
+                }
+            }
+    }
+}
+
+/// The open connections of one forwarding. Lives on the event loop.
+final class ForwardedConnections {
+    private var channels: [ObjectIdentifier: any Channel] = [:]
+
+    func add(_ channel: any Channel) {
+        let id = ObjectIdentifier(channel)
+        channels[id] = channel
+        channel.closeFuture.assumeIsolated().whenComplete { _ in self.channels[id] = nil }
+    }
+
+    func closeAll(on loop: any EventLoop) -> EventLoopFuture<Void> {
+        let open = Array(channels.values)
+        for channel in open { channel.close(promise: nil) }
+        return EventLoopFuture.andAllComplete(open.map(\.closeFuture), on: loop)
+    }
+}
+
+/// One accepted connection, glued to its stream.
+final class ForwardedSocket: ChannelInboundHandler, SSHStreamConsumer {
+    typealias InboundIn = ByteBuffer
+
+    private let channel: any Channel
+    private let onFailure: (@Sendable (any Error) -> Void)?
+    private var stream: SSHByteStream?
+    private var isOpen = false
+
+    init(_ channel: any Channel, onFailure: (@Sendable (any Error) -> Void)?) {
+        self.channel = channel
+        self.onFailure = onFailure
+    }
+
+    func start(_ stream: SSHByteStream, on engine: SSHSessionDriver, limit: Duration) {
+        self.stream = stream
+        engine.start(stream, limit: limit, timeout: SSHError.timedOut(engine.endpoint, .forwarding, after: limit))
+    }
+
+    // MARK: From the socket
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        stream?.write(unwrapInboundIn(data))
+        if stream?.isFull == true { setReading(false) }
+    }
+
+    func channelWritabilityChanged(context: ChannelHandlerContext) {
+        if context.channel.isWritable { stream?.resume() }
+    }
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if case ChannelEvent.inputClosed = event { stream?.endOutgoing() }
+        context.fireUserInboundEventTriggered(event)
+    }
+
+    func channelInactive(context: ChannelHandlerContext) { stream?.close(nil) }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
+
+    private func setReading(_ isReading: Bool) {
+        // A channel that is gone needs neither.
+        channel.setOption(.autoRead, value: isReading).whenFailure { logDropped($0) }
+    }
+
+    // MARK: From the stream
+
+    func streamOpened() { isOpen = true }
+
+    func streamReceived(_ bytes: ByteBuffer) {
+        channel.write(bytes, promise: nil)
+        if !channel.isWritable { stream?.isPaused = true }
+    }
+
+    func streamReadComplete() { channel.flush() }
+
+    func streamWritable() { setReading(true) }
+
+    func streamEnded(_ error: (any Error)?) {
+        stream = nil
+        if let error, !isOpen { onFailure?(error) }
+        // Closing drops what a slow reader has not taken yet; nothing comes behind this last write.
+        let channel = channel
+        channel.writeAndFlush(ByteBuffer()).whenComplete { _ in channel.close(promise: nil) }
+    }
+}

@@ -1,0 +1,79 @@
+// Signatures by a key whose secret half is at hand.
+import CLibSSH2
+import LibCrypto
+
+/// The secret half of a key. libssh2 would parse its file anew for each connection, which costs as much as the rest of a
+/// login together.
+struct SSHSigningKey: Sendable {
+    private let algorithm: SigningKey.Algorithm
+    private let key: SigningKey
+
+    /// - Parameter section: the unencrypted private section of OpenSSH's own format: a number twice, the key's type, its
+    ///   parts, a comment (PROTOCOL.key in the OpenSSH sources).
+    init?(section: [UInt8]) {
+        var reader = SSHWireReader(section)
+        guard let check = reader.uint32(), check == reader.uint32(), let type = reader.string() else { return nil }
+        let algorithm: SigningKey.Algorithm
+        switch String(decoding: type, as: UTF8.self) {
+        case "ssh-rsa":
+            guard let key = RSAKey(numbers: (0..<6).compactMap { _ in reader.string() }) else { return nil }
+            self.init(key)
+            return
+        case "ssh-ed25519": algorithm = .ed25519
+        case "ecdsa-sha2-nistp256": algorithm = .p256
+        case "ecdsa-sha2-nistp384": algorithm = .p384
+        case "ecdsa-sha2-nistp521": algorithm = .p521
+        default: return nil
+        }
+        guard let first = reader.string(), let second = reader.string() else { return nil }
+        let isEd25519 = algorithm == .ed25519
+        // An Ed25519 key's second part is the seed and the public half once more.
+        if isEd25519, second.suffix(32) != first[...] { return nil }
+        let secret = isEd25519 ? Array(second.prefix(32)) : Self.scalar(&reader, algorithm.length)
+        guard let key = SigningKey(algorithm, secret: secret) else { return nil }
+        self.init(algorithm: algorithm, key: key)
+    }
+
+    init(_ rsa: RSAKey) { self.init(algorithm: .rsa, key: rsa.secret) }
+
+    private init(algorithm: SigningKey.Algorithm, key: SigningKey) {
+        self.algorithm = algorithm
+        self.key = key
+    }
+
+    /// A number of a fixed length; the wire's has no leading zeros but one before a high bit.
+    private static func scalar(_ reader: inout SSHWireReader, _ count: Int) -> [UInt8] {
+        let digits = (reader.string() ?? []).drop { $0 == 0 }
+        return digits.count <= count ? [UInt8](repeating: 0, count: count - digits.count) + digits : []
+    }
+
+    /// As the server wants it: an ECDSA signature is two numbers (RFC 5656, section 3.1.2).
+    func signature(of data: UnsafeRawBufferPointer) -> [UInt8]? {
+        let hash: SigningKey.Digest =
+            switch SSHLoginRequest.algorithm(in: data) {
+            case .some(let name) where name.hasPrefix("rsa-sha2-512"): .sha512
+            case .some(let name) where name.hasPrefix("rsa-sha2-256"): .sha256
+            default: .sha1
+            }
+        guard let signature = key.signature(of: data, hash: hash) else { return nil }
+        if algorithm == .ed25519 || algorithm == .rsa { return signature }
+        return ECDSASignature(der: signature).map { SSHWireReader.number($0.r) + SSHWireReader.number($0.s) }
+    }
+}
+
+/// Signs at once.
+final class PrivateKeySigner: LibSSH2AuthCallbackSigner {
+    let shown: SSHPublicKey
+    private let secret: SSHSigningKey
+
+    /// - Parameter shown: the public half, or a certificate for it.
+    init(_ shown: SSHPublicKey, _ secret: SSHSigningKey) {
+        self.shown = shown
+        self.secret = secret
+    }
+
+    func sign(_ data: UnsafeRawBufferPointer) -> NonBlockingResult<[UInt8]> {
+        if let signature = secret.signature(of: data) { return .done(signature) }
+        return .failed(LibSSH2Error(code: LIBSSH2_ERROR_PUBLICKEY_UNVERIFIED, message: "the key cannot sign"))
+    }
+}

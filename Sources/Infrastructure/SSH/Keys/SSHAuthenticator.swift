@@ -1,0 +1,113 @@
+// Logging in: one credential after the other.
+import CLibSSH2
+
+/// Tries a user's keys in order, then asks what else the server would accept.
+final class SSHAuthenticator {
+    enum CandidateKey {
+        /// A key that libssh2 reads itself.
+        case file(SSHPrivateKey)
+        case key(SSHPrivateKey, PrivateKeySigner)
+        case agent(SSHAgentSigner)
+
+        init(_ key: SSHPrivateKey) {
+            guard let publicKey = key.publicKey, let secret = key.secret else {
+                self = .file(key)
+                return
+            }
+            self = .key(key, PrivateKeySigner(publicKey, secret))
+        }
+
+        /// - Returns: nil where the key is another one, or cannot sign without libssh2.
+        init?(_ certificate: SSHUserCertificate, for key: SSHPrivateKey) {
+            guard key.publicKey == certificate.subject, let secret = key.secret else { return nil }
+            self = .key(key, PrivateKeySigner(certificate.shown, secret))
+        }
+    }
+
+    private let endpoint: SSHEndpoint
+    private let candidates: [CandidateKey]
+    private let notes: [String]
+    private var next = 0
+    private var unopened: SSHPrivateKey?
+
+    /// - Parameter notes: what could not even be tried, for the message.
+    init(endpoint: SSHEndpoint, candidates: [CandidateKey], notes: [String]) {
+        self.endpoint = endpoint
+        self.candidates = candidates
+        self.notes = notes
+    }
+
+    func step(_ session: LibSSH2Session) -> NonBlockingResult<Result<Void, SSHError>> {
+        while next < candidates.count {
+            switch session.authenticate(user: endpoint.user, with: candidates[next]) {
+            case .later: return .later
+            case .done: return .done(.success(()))
+            case .failed(let failure) where failure.endsSession: return .failed(failure)
+            case .failed(let failure):
+                note(failure)
+                next += 1
+            }
+        }
+        if let unopened { return .done(.failure(.wrongPassphrase(path: unopened.path))) }
+        switch session.offeredMethods(user: endpoint.user) {
+        case .later: return .later
+        case .done where session.isAuthenticated: return .done(.success(()))
+        case .done(let offered): return .done(.failure(refusal(offered: offered)))
+        case .failed: return .done(.failure(refusal(offered: [])))
+        }
+    }
+
+    private func note(_ failure: LibSSH2Error) {
+        guard case .file(let key) = candidates[next], key.isEncrypted, unopened == nil else { return }
+        // The server wanted this key, and then no valid signature came: the passphrase did not open it.
+        let means = [LIBSSH2_ERROR_PUBLICKEY_UNVERIFIED, LIBSSH2_ERROR_FILE]
+        if means.contains(failure.code) { unopened = key }
+    }
+
+    private func refusal(offered: [String]) -> SSHError {
+        .authenticationRefused(
+            endpoint,
+            tried: candidates.map(\.text) + notes,
+            offered: offered,
+            rsaSignatureTooOld: !LibSSH2.signsRSAWithSHA2 && candidates.contains(where: \.leavesRSAToLibrary)
+        )
+    }
+}
+
+extension SSHAuthenticator.CandidateKey {
+    /// Nil for a key that only libssh2 can read.
+    var signer: (any LibSSH2AuthCallbackSigner)? {
+        switch self {
+        case .file: nil
+        case .key(_, let signer): signer
+        case .agent(let signer): signer
+        }
+    }
+
+    var leavesRSAToLibrary: Bool { if case .file(let key) = self { key.isRSA } else { false } }
+
+    /// As messages name it.
+    var text: String {
+        switch self {
+        case .file(let key): "publickey (\(key.path))"
+        case .key(let key, let signer): "\(Self.kind(of: signer)) (\(key.path))"
+        case .agent(let signer): "\(Self.kind(of: signer)) (agent: \(signer.key.comment))"
+        }
+    }
+}
+
+extension SSHAuthenticator.CandidateKey {
+    private static func kind(of signer: some LibSSH2AuthCallbackSigner) -> String {
+        signer.shown.type.hasSuffix(SSHUserCertificate.suffix) ? "certificate" : "publickey"
+    }
+}
+
+extension LibSSH2Session {
+    func authenticate(user: String, with candidate: SSHAuthenticator.CandidateKey) -> NonBlockingResult<Void> {
+        switch candidate {
+        case .file(let key): authenticate(user: user, with: key)
+        case .key(_, let signer): authenticate(user: user, with: signer)
+        case .agent(let signer): authenticate(user: user, with: signer)
+        }
+    }
+}

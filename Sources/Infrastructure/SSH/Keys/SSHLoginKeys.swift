@@ -1,0 +1,88 @@
+// What a login can try: certificates, the keys of agents, the files of keys.
+import NIOCore
+
+/// The credentials of one login, with the agents that answer. Close it after the login.
+struct SSHLoginKeys: Sendable {
+    /// An agent that answers.
+    private struct ConnectedAgent: Sendable {
+        let connection: NIOLoopBound<SSHAgentConnection>
+        var held: [SSHAgentKey] = []
+        /// Those that may be offered by themselves, in this order.
+        var offered: [SSHAgentKey] = []
+    }
+
+    private let credentials: LoadedSSHCredentials
+    private let loop: any EventLoop
+    private var agents: [ConnectedAgent] = []
+    /// What cannot be tried, for messages.
+    private(set) var notes: [String]
+
+    /// Asks the agents for their keys. One that does not answer is only noted.
+    ///
+    /// - Parameter limit: for each answer.
+    init(_ credentials: LoadedSSHCredentials, on loop: any EventLoop, limit: Duration) async {
+        (self.credentials, self.loop, notes) = (credentials, loop, credentials.notes)
+        for (path, only) in credentials.agents {
+            do throws(SSHAgentError) {
+                var agent = ConnectedAgent(connection: try await SSHAgentConnection.open(path, on: loop, limit: limit))
+                agents.append(agent)
+                agent.held = try await Self.identities(of: agent.connection, on: loop, limit: limit)
+                agent.offered = Self.choice(agent.held, only: only, known: credentials.keys)
+                agents[agents.count - 1] = agent
+            } catch { notes.append("agent (\(path): \(error))") }
+        }
+    }
+
+    func close() {
+        for agent in agents { loop.execute { agent.connection.value.close() } }
+    }
+
+    /// Keys that were asked for by name come first: servers take few attempts (`MaxAuthTries`, sshd_config(5)).
+    private static func choice(_ held: [SSHAgentKey], only: [SSHPublicKey]?, known: [SSHPrivateKey]) -> [SSHAgentKey] {
+        let usable = held.filter { key in key.isSupported && only?.contains(key.subject) ?? true }
+        let asked = known.compactMap(\.publicKey)
+        return usable.filter { asked.contains($0.subject) } + usable.filter { !asked.contains($0.subject) }
+    }
+
+    private static func identities(
+        of agent: NIOLoopBound<SSHAgentConnection>,
+        on loop: any EventLoop,
+        limit: Duration
+    ) async throws(SSHAgentError) -> [SSHAgentKey] {
+        let tooLate = loop.scheduleTask(in: TimeAmount(limit)) { agent.value.close() }
+        defer { tooLate.cancel() }
+        do {
+            return try await loop.flatSubmit {
+                agent.value.identities() ?? loop.makeFailedFuture(SSHAgentError.unreachable("it closed the connection"))
+            }.get()
+        } catch { throw error as? SSHAgentError ?? .unreachable("\(error)") }
+    }
+
+    /// The keys in the order in which they are tried. To be called on the event loop.
+    ///
+    /// - Parameter goOn: called when an agent has signed.
+    func candidates(goOn: @escaping () -> Void) -> [SSHAuthenticator.CandidateKey] {
+        var candidates: [SSHAuthenticator.CandidateKey] = []
+        var offered: Set<SSHPublicKey> = []
+        for certificate in credentials.certificates where offered.insert(certificate.shown).inserted {
+            let files = credentials.keys.lazy.compactMap { SSHAuthenticator.CandidateKey(certificate, for: $0) }
+            let held = agents.lazy.flatMap { agent in
+                agent.held.filter { $0.publicKey == certificate.subject }.map { key in
+                    SSHAuthenticator.CandidateKey.agent(
+                        SSHAgentSigner(key, agent.connection.value, as: certificate, goOn: goOn)
+                    )
+                }
+            }
+            if let candidate = files.first ?? held.first { candidates.append(candidate) }
+        }
+        for agent in agents {
+            for key in agent.offered where offered.insert(key.publicKey).inserted {
+                candidates.append(.agent(SSHAgentSigner(key, agent.connection.value, goOn: goOn)))
+            }
+        }
+        for key in credentials.keys where key.publicKey.map({ offered.insert($0).inserted }) ?? true {
+            candidates.append(SSHAuthenticator.CandidateKey(key))
+        }
+        return candidates
+    }
+}

@@ -1,0 +1,215 @@
+// A channel of RFC 4254, whose messages the program `ssh` passes on.
+import CLibSSH2
+import NIOCore
+
+struct ControlMasterChannel: SessionChannel {
+    /// How much the server may send before this side has read it.
+    static let window = 2 * 1_024 * 1_024
+    static let longestPacket = 32_768
+
+    let session: ControlMasterSession
+    let state: State
+
+    /// What both sides have said on the channel so far.
+    final class State {
+        let id: UInt32
+        /// The server's number for the channel.
+        private(set) var remoteID: UInt32 = 0
+        private(set) var isOpen = false
+        /// Why the server has not opened it.
+        private(set) var refusal: String?
+        /// How much the server takes now, and in one message.
+        fileprivate var remoteWindow = 0
+        fileprivate var remoteLimit = 0
+        fileprivate var received = [CommandOutputStream.output: ByteBuffer(), .errors: ByteBuffer()]
+        /// What was read since the server heard of it.
+        fileprivate var unreported = 0
+        fileprivate var isAsking = false
+        fileprivate var answer: Bool?
+        fileprivate var hasSentEnd = false
+        fileprivate var hasSentClose = false
+        /// Nobody reads what still comes.
+        fileprivate var isAbandoned = false
+        fileprivate var hasEnded = false
+        fileprivate var isClosed = false
+        fileprivate var exit: SSHExit?
+
+        init(id: UInt32) { self.id = id }
+    }
+
+    var isCongested: Bool { session.wire.outboundIsFull }
+
+    var isAtEnd: Bool {
+        session.receive()
+        return (state.hasEnded || state.isClosed) && state.received.values.allSatisfy { $0.readableBytes == 0 }
+    }
+
+    /// A server may close a channel without a word on the command; ssh(1) ends with 255 then.
+    var exit: SSHExit { state.exit ?? .status(255) }
+
+    // MARK: Requests
+
+    /// Asks once; the next calls look for the answer.
+    func execute(_ command: String) -> NonBlockingResult<Void> {
+        session.receive()
+        do throws(LibSSH2Error) { try session.check() } catch { return .failed(error) }
+        if let answer = state.answer {
+            (state.answer, state.isAsking) = (nil, false)
+            return answer ? .done(()) : .failed(Self.denied)
+        }
+        if state.isClosed { return .failed(Self.denied) }
+        guard !state.isAsking else { return .later }
+        state.isAsking = true
+        session.send(.request) { message in
+            message.writeInteger(state.remoteID)
+            message.writeSSHString("exec")
+            message.writeInteger(UInt8(1))
+            message.writeSSHString(command)
+        }
+        return .later
+    }
+
+    private static let denied = LibSSH2Error(
+        code: LIBSSH2_ERROR_CHANNEL_REQUEST_DENIED,
+        message: "the server refused the request"
+    )
+
+    // MARK: Reading
+
+    func drain(_ stream: CommandOutputStream, _ body: (UnsafeRawBufferPointer) -> Void) throws(LibSSH2Error) -> Int {
+        session.receive()
+        try session.check()
+        guard let bytes = take(stream, upTo: .max) else { return 0 }
+        bytes.withUnsafeReadableBytes(body)
+        return bytes.readableBytes
+    }
+
+    func read(upTo limit: Int) throws(LibSSH2Error) -> ByteBuffer? {
+        session.receive()
+        try session.check()
+        return take(.output, upTo: limit)
+    }
+
+    private func take(_ stream: CommandOutputStream, upTo limit: Int) -> ByteBuffer? {
+        guard let waiting = state.received[stream]?.readableBytes, waiting > 0 else { return nil }
+        let bytes = state.received[stream]?.readSlice(length: min(waiting, limit))
+        if waiting <= limit { state.received[stream] = ByteBuffer() }
+        state.unreported += min(waiting, limit)
+        if state.unreported >= Self.window / 2, !state.hasSentClose {
+            session.send(.windowAdjust) { message in
+                message.writeInteger(state.remoteID)
+                message.writeInteger(UInt32(state.unreported))
+            }
+            state.unreported = 0
+        }
+        return bytes
+    }
+
+    // MARK: Writing
+
+    func write(_ bytes: UnsafeRawBufferPointer) throws(LibSSH2Error) -> Int? {
+        session.receive()
+        try session.check()
+        let count = min(bytes.count, state.remoteWindow, state.remoteLimit)
+        guard count > 0, !state.hasSentClose else { return nil }
+        state.remoteWindow -= count
+        session.send(.data) { message in
+            message.writeInteger(state.remoteID)
+            message.writeInteger(UInt32(count))
+            message.writeBytes(bytes[..<count])
+        }
+        return count
+    }
+
+    func sendEndOfInput() -> NonBlockingResult<Void> {
+        if !state.hasSentEnd, !state.hasSentClose {
+            state.hasSentEnd = true
+            session.send(.endOfFile) { $0.writeInteger(state.remoteID) }
+        }
+        return .done(())
+    }
+
+    // MARK: The end
+
+    func waitUntilClosed() -> NonBlockingResult<Void> {
+        session.receive()
+        return state.isClosed ? .done(()) : .later
+    }
+
+    func close() -> NonBlockingResult<Void> {
+        if !state.hasSentClose {
+            state.hasSentClose = true
+            session.send(.close) { $0.writeInteger(state.remoteID) }
+        }
+        guard case .done = waitUntilClosed() else { return .later }
+        session.forget(state)
+        return .done(())
+    }
+
+    func free() -> NonBlockingResult<Void> {
+        state.isAbandoned = true
+        for stream in state.received.keys { state.received[stream] = ByteBuffer() }
+        return close()
+    }
+
+    func serveSession() { session.receive() }
+}
+
+extension ControlMasterChannel.State {
+    /// Takes what the server says on the channel.
+    ///
+    /// - Returns: false for a damaged message.
+    func take(
+        _ kind: ControlMasterSession.Message,
+        _ message: inout ByteBuffer,
+        on session: ControlMasterSession
+    ) -> Bool {
+        switch kind {
+        case .openConfirmation:
+            guard let id = message.readInteger(as: UInt32.self), let window = message.readInteger(as: UInt32.self),
+                let limit = message.readInteger(as: UInt32.self)
+            else { return false }
+            (remoteID, remoteWindow, isOpen) = (id, Int(window), true)
+            remoteLimit = min(Int(limit), ControlMasterChannel.longestPacket)
+        case .openFailure:
+            guard message.readInteger(as: UInt32.self) != nil, let reason = message.readSSHString() else {
+                return false
+            }
+            refusal = String(buffer: reason)
+        case .windowAdjust:
+            guard let count = message.readInteger(as: UInt32.self) else { return false }
+            remoteWindow += Int(count)
+        case .data:
+            guard let bytes = message.readSSHString() else { return false }
+            keep(bytes, of: .output)
+        case .extendedData:
+            guard message.readInteger(as: UInt32.self) != nil, let bytes = message.readSSHString() else { return false }
+            keep(bytes, of: .errors)
+        case .endOfFile: hasEnded = true
+        case .close: isClosed = true
+        case .request: return takeRequest(&message, on: session)
+        case .success: answer = true
+        case .failure: answer = false
+        case .open: return false
+        }
+        return true
+    }
+
+    private func keep(_ bytes: ByteBuffer, of stream: CommandOutputStream) {
+        if !isAbandoned { received[stream]?.writeImmutableBuffer(bytes) }
+    }
+
+    /// How the command ended, or a question whether this side is alive: any answer will do.
+    private func takeRequest(_ message: inout ByteBuffer, on session: ControlMasterSession) -> Bool {
+        guard let kind = message.readSSHString().map({ String(buffer: $0) }),
+            let wantsAnswer = message.readInteger(as: UInt8.self)
+        else { return false }
+        switch kind {
+        case "exit-status": exit = message.readInteger(as: UInt32.self).map { .status(Int($0)) }
+        case "exit-signal": exit = message.readSSHString().map { .signal(String(buffer: $0)) }
+        default: break
+        }
+        if wantsAnswer != 0, !hasSentClose { session.send(.failure) { $0.writeInteger(remoteID) } }
+        return true
+    }
+}

@@ -1,0 +1,149 @@
+// Channels through the program `ssh`, which holds the connection to the server.
+import CLibSSH2
+import NIOCore
+
+/// Speaks the connection protocol (RFC 4254) with a multiplexing master of `ssh`, which encrypts it for the server: the
+/// "proxy mode" of PROTOCOL.mux in the OpenSSH sources.
+final class ControlMasterSession: SSHChannelProvider {
+    let wire = SSHSessionBuffers()
+    let hasBanner = true
+    let hasReadBanner = true
+    private var channels: [UInt32: ControlMasterChannel.State] = [:]
+    private var lastID: UInt32 = 0
+    private var opening: ControlMasterChannel.State?
+    private var rest = ByteBuffer()
+    /// The master's answers that come before the first message of the server.
+    private var answersToCome = [MuxProtocol.hello, MuxProtocol.isProxy]
+    /// Why nothing more can be understood.
+    private var failure: LibSSH2Error?
+
+    private enum MuxProtocol {
+        static let hello: UInt32 = 0x0000_0001
+        static let version: UInt32 = 4
+        static let proxy: UInt32 = 0x1000_000f
+        static let isProxy: UInt32 = 0x8000_000f
+        static let longest = 1_048_576
+    }
+
+    /// Asks for the proxy mode right away; the master answers in order.
+    init() {
+        wire.write { bytes in
+            for message in [[MuxProtocol.hello, MuxProtocol.version], [MuxProtocol.proxy, 0]] {
+                bytes.writeInteger(UInt32(8))
+                for number in message { bytes.writeInteger(number) }
+            }
+        }
+    }
+
+    // MARK: Opening
+
+    func openChannel() -> NonBlockingResult<any SessionChannel> { open("session") { _ in } }
+
+    func openConnection(host: String, port: Int) -> NonBlockingResult<any SessionChannel> {
+        open("direct-tcpip") { message in
+            message.writeSSHString(host)
+            message.writeInteger(UInt32(port))
+            message.writeSSHString("127.0.0.1")
+            message.writeInteger(UInt32(0))
+        }
+    }
+
+    /// Asks once; the next calls look for the answer.
+    private func open(_ kind: String, _ details: (inout ByteBuffer) -> Void) -> NonBlockingResult<any SessionChannel> {
+        receive()
+        if let failure { return .failed(failure) }
+        guard let opening else {
+            lastID += 1
+            let channel = ControlMasterChannel.State(id: lastID)
+            channels[lastID] = channel
+            self.opening = channel
+            send(.open) { message in
+                message.writeSSHString(kind)
+                message.writeInteger(channel.id)
+                message.writeInteger(UInt32(ControlMasterChannel.window))
+                message.writeInteger(UInt32(ControlMasterChannel.longestPacket))
+                details(&message)
+            }
+            return .later
+        }
+        if let refusal = opening.refusal {
+            self.opening = nil
+            forget(opening)
+            return .failed(LibSSH2Error(code: LIBSSH2_ERROR_CHANNEL_FAILURE, message: refusal))
+        }
+        guard opening.isOpen else { return .later }
+        self.opening = nil
+        return .done(ControlMasterChannel(session: self, state: opening))
+    }
+
+    func forget(_ channel: ControlMasterChannel.State) { channels[channel.id] = nil }
+
+    /// Nothing to say: the master hears that its socket is closed.
+    func disconnect() {}
+
+    // MARK: Messages
+
+    /// Numbers of RFC 4254, section 9.
+    enum Message: UInt8 {
+        case open = 90
+        case openConfirmation
+        case openFailure
+        case windowAdjust
+        case data
+        case extendedData
+        case endOfFile
+        case close
+        case request
+        case success
+        case failure
+    }
+
+    /// In the form that the master takes: without encryption and padding.
+    func send(_ message: Message, _ body: (inout ByteBuffer) -> Void) {
+        wire.write { bytes in
+            let start = bytes.writerIndex
+            bytes.writeInteger(UInt32(0))
+            bytes.writeInteger(UInt8(0))
+            bytes.writeInteger(message.rawValue)
+            body(&bytes)
+            bytes.setInteger(UInt32(bytes.writerIndex - start - 4), at: start)
+        }
+    }
+
+    /// Takes in whatever has arrived.
+    func receive() {
+        guard failure == nil, wire.inbound.readableBytes > 0 else { return }
+        let bytes = wire.takeInbound()
+        if rest.readableBytes == 0 { rest = bytes } else { rest.writeImmutableBuffer(bytes) }
+        while let length = rest.getInteger(at: rest.readerIndex, as: UInt32.self), failure == nil {
+            guard length <= MuxProtocol.longest else { return fail("a message of \(length) bytes") }
+            guard rest.readableBytes >= Int(length) + 4 else { return }
+            rest.moveReaderIndex(forwardBy: 4)
+            guard let message = rest.readSlice(length: Int(length)) else { return }
+            if answersToCome.isEmpty { take(message) } else { takeAnswer(message) }
+        }
+    }
+
+    private func takeAnswer(_ answer: ByteBuffer) {
+        let expected = answersToCome.removeFirst()
+        let kind = answer.getInteger(at: answer.readerIndex, as: UInt32.self)
+        if kind != expected { fail("no proxy mode") }
+    }
+
+    private func take(_ message: ByteBuffer) {
+        var message = message
+        guard message.readInteger(as: UInt8.self) != nil, let number = message.readInteger(as: UInt8.self),
+            let id = message.readInteger(as: UInt32.self)
+        else { return fail("a damaged message") }
+        // A channel that this side has forgotten is closed at both ends.
+        guard let kind = Message(rawValue: number), let channel = channels[id] else { return }
+        if !channel.take(kind, &message, on: self) { fail("a damaged message") }
+    }
+
+    private func fail(_ reason: String) {
+        failure = LibSSH2Error(code: LIBSSH2_ERROR_PROTO, message: "the program ssh sent \(reason)")
+    }
+
+    /// - Throws: why the session can no longer be understood.
+    func check() throws(LibSSH2Error) { if let failure { throw failure } }
+}

@@ -1,0 +1,147 @@
+// Shows the keys of a login to the program `ssh`, and signs with them.
+import NIOCore
+import NIOPosix
+
+/// Answers as an agent does (draft-miller-ssh-agent), on a socket that only this user can reach. So `ssh` needs no file and no
+/// passphrase, and tries the same keys in the same order as libssh2 would.
+final class EmbeddedSSHAgent {
+    private var candidates: [SSHAuthenticator.CandidateKey] = []
+    private let notes: [String]
+    private var connections: [ObjectIdentifier: AgentRequestHandler] = [:]
+
+    private enum Message {
+        static let failure: UInt8 = 5
+        static let identitiesRequest: UInt8 = 11
+        static let identitiesAnswer: UInt8 = 12
+        static let signRequest: UInt8 = 13
+        static let signResponse: UInt8 = 14
+    }
+
+    init(_ keys: SSHLoginKeys) {
+        notes = keys.notes
+        candidates = keys.candidates { [weak self] in self?.goOn() }
+    }
+
+    /// Everything that is tried, and what cannot be, for messages.
+    var tried: [String] { candidates.map(\.text) + notes }
+
+    /// The files of keys that cannot sign here, and have to be read by `ssh` itself.
+    var files: [String] {
+        candidates.compactMap { candidate in
+            if case .file(let key) = candidate, !key.isEncrypted { key.path } else { nil }
+        }
+    }
+
+    private var signers: [(signer: any LibSSH2AuthCallbackSigner, comment: String)] {
+        candidates.compactMap { candidate in candidate.signer.map { ($0, candidate.text) } }
+    }
+
+    /// Goes on with requests for which a signature has arrived.
+    private func goOn() { for connection in connections.values { connection.answerAll() } }
+
+    /// - Returns: the listening socket.
+    static func listen(
+        _ agent: NIOLoopBound<EmbeddedSSHAgent>,
+        at path: String,
+        on loop: any EventLoop
+    ) async throws -> any Channel {
+        try await ServerBootstrap(group: loop)
+            .childChannelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture {
+                    let requests = AgentRequestHandler(agent.value)
+                    agent.value.connections[ObjectIdentifier(requests)] = requests
+                    try channel.pipeline.syncOperations.addHandler(requests)
+                }
+            }
+            .bind(unixDomainSocketPath: path).get()
+    }
+
+    fileprivate func forget(_ connection: AgentRequestHandler) { connections[ObjectIdentifier(connection)] = nil }
+
+    /// - Returns: nil while a signature is being made.
+    fileprivate func answer(_ request: ByteBuffer) -> ByteBuffer? {
+        var request = request
+        var answer = ByteBuffer()
+        switch request.readInteger(as: UInt8.self) {
+        case Message.identitiesRequest:
+            answer.writeInteger(Message.identitiesAnswer)
+            answer.writeInteger(UInt32(signers.count))
+            for (signer, comment) in signers {
+                answer.writeSSHString(ByteBuffer(bytes: signer.shown.blob))
+                answer.writeSSHString(comment)
+            }
+        case Message.signRequest:
+            guard let key = request.readSSHString(), let data = request.readSSHString() else { fallthrough }
+            switch signature(of: data, by: Array(key.readableBytesView)) {
+            case .later: return nil
+            case .failed: answer.writeInteger(Message.failure)
+            case .done(let signature):
+                answer.writeInteger(Message.signResponse)
+                answer.writeSSHString(signature)
+            }
+        default: answer.writeInteger(Message.failure)
+        }
+        return answer
+    }
+
+    /// The signature behind the name of its algorithm, which is never that of a certificate.
+    private func signature(of data: ByteBuffer, by key: [UInt8]) -> NonBlockingResult<ByteBuffer> {
+        guard let signer = signers.first(where: { $0.signer.shown.blob == key })?.signer else { return .failed(.noKey) }
+        return data.withUnsafeReadableBytes { bytes in
+            guard let name = SSHLoginRequest.algorithm(in: bytes) else { return .failed(.noKey) }
+            let isCertificate = name.hasSuffix(SSHUserCertificate.suffix)
+            return signer.sign(bytes).map { signature in
+                var answer = ByteBuffer()
+                answer.writeSSHString(
+                    String(isCertificate ? name.dropLast(SSHUserCertificate.suffix.count) : name[...])
+                )
+                answer.writeSSHString(ByteBuffer(bytes: signature))
+                return answer
+            }
+        }
+    }
+}
+
+extension LibSSH2Error {
+    fileprivate static let noKey = LibSSH2Error(code: -1, message: "no such key")
+}
+
+/// The requests on one connection to the agent, answered in order.
+private final class AgentRequestHandler: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+    typealias OutboundOut = ByteBuffer
+
+    private static let longest = 262_144
+    private let agent: EmbeddedSSHAgent
+    private var context: ChannelHandlerContext?
+    private var inbound = ByteBuffer()
+
+    init(_ agent: EmbeddedSSHAgent) { self.agent = agent }
+
+    func handlerAdded(context: ChannelHandlerContext) { self.context = context }
+
+    func handlerRemoved(context: ChannelHandlerContext) {
+        self.context = nil
+        agent.forget(self)
+    }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        inbound.writeImmutableBuffer(unwrapInboundIn(data))
+        answerAll()
+    }
+
+    func answerAll() {
+        while let context, let length = inbound.getInteger(at: inbound.readerIndex, as: UInt32.self) {
+            guard length <= Self.longest else { return context.close(promise: nil) }
+            guard let request = inbound.getSlice(at: inbound.readerIndex + 4, length: Int(length)),
+                let answer = agent.answer(request)
+            else { return }
+            inbound.moveReaderIndex(forwardBy: Int(length) + 4)
+            var message = ByteBuffer()
+            message.writeSSHString(answer)
+            context.writeAndFlush(wrapOutboundOut(message), promise: nil)
+        }
+    }
+}

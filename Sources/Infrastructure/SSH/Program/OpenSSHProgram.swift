@@ -1,0 +1,90 @@
+// The program `ssh`, OpenSSH's client, where it is installed.
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// Carries the connections to servers with which libssh2 has no algorithm in common.
+package struct OpenSSHProgram: Sendable, Hashable {
+    /// The program's file.
+    package let path: String
+
+    package init(path: String) { self.path = path }
+
+    /// The first `ssh` in `PATH`; nil where there is none.
+    package static var installed: OpenSSHProgram? {
+        let folders = POSIXCalls.variable("PATH") ?? "/usr/local/bin:/usr/bin:/bin"
+        return folders.split(separator: ":").lazy.map { "\($0)/ssh" }.first(where: POSIXCalls.isProgram)
+            .map(OpenSSHProgram.init)
+    }
+
+    /// The version of the installed program; nil where there is none.
+    static let installedVersion: String? = installed.flatMap { program in
+        let words = LocalShellCommand.errors(of: "\(program.quotedPath) -V").prefix { $0 != "," && !$0.isNewline }
+        return words.isEmpty ? nil : String(words)
+    }
+
+    private var quotedPath: String {
+        "'\(path.split(separator: "'", omittingEmptySubsequences: false).joined(separator: #"'\''"#))'"
+    }
+
+    /// A shell command that logs in and then waits for requests. Its input and output lead to the server.
+    func command(_ files: OpenSSHTempFiles) -> String { "\(quotedPath) -F \(files.configuration) -N -T server" }
+}
+
+/// The private folder of one connection through `ssh`.
+struct OpenSSHTempFiles: Sendable {
+    let folder: PrivateTempFolder
+
+    var configuration: String { folder.path("config") }
+    var knownHosts: String { folder.path("known_hosts") }
+    /// The socket on which ``LoginAgent`` listens.
+    var agent: String { folder.path("agent") }
+    /// The socket on which `ssh` listens once it is logged in.
+    var master: String { folder.path("master") }
+
+    /// Writes the configuration of one connection. `ssh -F` reads no other file, neither the user's nor the system's.
+    ///
+    /// - Parameter identities: files of private keys that ``LoginAgent`` cannot sign with.
+    /// - Throws: ``SSHError/notDialled(_:reason:)`` for a name that would be more than a name there.
+    func write(_ endpoint: SSHEndpoint, identities: [String], keepalive: Duration) throws {
+        for name in [endpoint.user, endpoint.listedHost] where name.contains(where: Self.ends) {
+            throw SSHError.notDialled(
+                endpoint,
+                reason: "the program ssh does not take the name \(name.debugDescription)"
+            )
+        }
+        let own = [
+            // The connection stands already, at the program's own input and output.
+            "ProxyCommand -",
+            "User \(Self.quoted(endpoint.user))",
+            "HostKeyAlias \(Self.quoted(endpoint.listedHost))",
+            "UserKnownHostsFile \(knownHosts)",
+            "GlobalKnownHostsFile /dev/null",
+            "StrictHostKeyChecking yes",
+            "UpdateHostKeys no",
+            "BatchMode yes",
+            "PreferredAuthentications publickey",
+            "IdentityAgent \(agent)",
+            "ControlMaster yes",
+            "ControlPath \(master)",
+            "ServerAliveInterval \(max(keepalive.components.seconds, 1))",
+            "LogLevel INFO",
+        ]
+        let keys = identities.isEmpty ? ["none"] : identities.filter { !$0.contains(where: Self.ends) }.map(Self.quoted)
+        let lines = own + keys.map { "IdentityFile \($0)" }
+        try Data((lines.joined(separator: "\n") + "\n").utf8).write(to: URL(filePath: configuration))
+    }
+
+    /// Writes which keys the server may show.
+    func write(_ known: KnownHosts, about endpoint: SSHEndpoint) throws {
+        let lines = known.lines(host: endpoint.listedHost, port: endpoint.listedPort)
+        try Data(lines.map { $0 + "\n" }.joined().utf8).write(to: URL(filePath: knownHosts))
+    }
+
+    /// Whether a quoted value would end here.
+    private static func ends(_ character: Character) -> Bool { character == "\"" || character.isNewline }
+
+    private static func quoted(_ text: String) -> String { "\"\(text)\"" }
+}

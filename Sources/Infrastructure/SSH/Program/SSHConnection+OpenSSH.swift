@@ -1,0 +1,92 @@
+import NIOCore
+import NIOPosix
+
+extension SSHConnection {
+    /// Connects by the program `ssh`, which logs in with the same keys as libssh2 would, and trusts the same servers.
+    static func connect(
+        by program: OpenSSHProgram,
+        _ route: SSHConnectionRoute,
+        login: LoadedSSHCredentials,
+        hostKeys: HostKeyPolicy
+    ) async throws -> SSHConnection {
+        let files = OpenSSHTempFiles(folder: try PrivateTempFolder())
+        let keys = await SSHLoginKeys(login, on: route.loop, limit: route.timeouts.authenticate)
+        defer { keys.close() }
+        do {
+            let relay = try await logIn(by: program, route, files, keys, hostKeys)
+            do { return try await open(files.master, of: relay) } catch {
+                route.loop.execute { relay.value.leave() }
+                throw error
+            }
+        } catch {
+            files.folder.remove()
+            throw error
+        }
+    }
+
+    private static func logIn(
+        by program: OpenSSHProgram,
+        _ route: SSHConnectionRoute,
+        _ files: OpenSSHTempFiles,
+        _ keys: SSHLoginKeys,
+        _ hostKeys: HostKeyPolicy
+    ) async throws -> NIOLoopBound<OpenSSHRelay> {
+        let (endpoint, loop, timeouts) = (route.endpoint, route.loop, route.timeouts)
+        let agent = try await loop.submit { NIOLoopBound(EmbeddedSSHAgent(keys), eventLoop: loop) }.get()
+        let (tried, identities) = try await loop.submit { (agent.value.tried, agent.value.files) }.get()
+        try files.write(endpoint, identities: identities, keepalive: timeouts.keepalive)
+        try files.write(hostKeys.knownHosts, about: endpoint)
+        let listener = try await EmbeddedSSHAgent.listen(agent, at: files.agent, on: loop)
+        defer { listener.close(promise: nil) }
+        let relay = try await route.open { loop in
+            let relay = OpenSSHRelay(endpoint, on: loop) { key in
+                // An authority's signature is for `ssh` to check.
+                guard !key.type.hasSuffix(SSHUserCertificate.suffix) else { return }
+                try hostKeys.admit(key, of: endpoint)
+                try files.write(hostKeys.knownHosts, about: endpoint)
+            }
+            relay.ended.futureResult.whenComplete { _ in files.folder.remove() }
+            return relay
+        }
+        let promise = loop.makePromise(of: Void.self)
+        loop.execute { relay.value.logIn(program.command(files), master: files.master, timeouts, promise) }
+        do {
+            try await withTaskCancellationHandler {
+                try await promise.futureResult.get()
+            } onCancel: {
+                loop.execute { relay.value.leave(CancellationError()) }
+            }
+        } catch SSHError.authenticationRefused(endpoint, _, let offered, _) {
+            throw SSHError.authenticationRefused(endpoint, tried: tried, offered: offered, rsaSignatureTooOld: false)
+        }
+        return relay
+    }
+
+    /// Opens the connection to the program that carries all channels. The program ends with it.
+    private static func open(
+        _ master: String,
+        of relay: NIOLoopBound<OpenSSHRelay>
+    ) async throws -> SSHConnection {
+        let loop = relay.eventLoop
+        let engine = try await loop.flatSubmit {
+            let endpoint = relay.value.endpoint
+            let engine = SSHSessionDriver(endpoint: endpoint, session: ControlMasterSession(), loop: loop)
+            let bound = NIOLoopBound(engine, eventLoop: loop)
+            return ClientBootstrap(group: loop)
+                .channelInitializer { channel in
+                    channel.eventLoop.makeCompletedFuture {
+                        try channel.pipeline.syncOperations.addHandler(TCPTransport(bound.value))
+                    }
+                }
+                .connect(unixDomainSocketPath: master)
+                .map { _ in bound }
+        }.get()
+        return try await loop.submit {
+            let ended = engine.value.closed.futureResult.flatMap {
+                relay.value.leave()
+                return relay.value.ended.futureResult
+            }
+            return SSHConnection(engine.value, closed: ended)
+        }.get()
+    }
+}

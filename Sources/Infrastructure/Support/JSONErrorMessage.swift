@@ -1,0 +1,58 @@
+import Foundation
+
+/// Why a JSON document that people may write or edit cannot be read: its line, or the key.
+package enum JSONErrorMessage {
+    /// - Parameter error: what `JSONDecoder` has thrown.
+    /// - Returns: the cause in one line, without the document's name; nil for other errors.
+    package static func text(of error: any Error, in document: String) -> String? {
+        switch error {
+        case DecodingError.keyNotFound(let key, let context):
+            "\(place(context.codingPath + [key])) is missing"
+        case DecodingError.valueNotFound(_, let context):
+            "\(place(context.codingPath)) is null: give it a value, or remove it"
+        case DecodingError.typeMismatch(let type, let context):
+            "\(place(context.codingPath)) must be \(form(of: type))"
+        case DecodingError.dataCorrupted(let context) where context.codingPath.isEmpty:
+            syntax(document)
+        case DecodingError.dataCorrupted(let context):
+            "\(place(context.codingPath)) has a value that cannot be read"
+        default: nil
+        }
+    }
+
+    /// `waves[0].reason`
+    private static func place(_ path: [any CodingKey]) -> String {
+        path.reduce(into: "") { text, key in
+            if let index = key.intValue {
+                text += "[\(index)]"
+            } else {
+                text += (text.isEmpty ? "" : ".") + key.stringValue
+            }
+        }
+    }
+
+    private static func form(of type: any Any.Type) -> String {
+        switch type {
+        case is String.Type: "a text in quotes"
+        case is Bool.Type: "true or false"
+        case is Int.Type, is Int64.Type: "a whole number"
+        case is Double.Type: "a number"
+        case is [Any].Type: "a list"
+        default: "an object with keys"
+        }
+    }
+
+    /// The decoder does not say where; the older reader names the character.
+    private static func syntax(_ document: String) -> String {
+        do { _ = try JSONSerialization.jsonObject(with: Data(document.utf8)) } catch {
+            let reason = (error as NSError).userInfo["NSDebugDescription"] as? String ?? ""
+            let position = reason.firstMatch(of: /character (\d+)/).flatMap { Int($0.1) }
+            let before = position.map { document.utf8.prefix($0) } ?? document.utf8[...]
+            let line = before.count { $0 == UInt8(ascii: "\n") } + 1
+            return position == nil
+                ? "breaks off in line \(line)"
+                : "line \(line) is no JSON: a comma or a quote is missing, or it is a comment"
+        }
+        return "is no JSON"
+    }
+}

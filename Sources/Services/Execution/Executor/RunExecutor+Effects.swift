@@ -1,0 +1,383 @@
+import BackendAPI
+import ClusterModel
+package import Config
+import Planning
+import Rollout
+import Support
+
+/// One effect each: done through a port, answered with the events that came of it.
+extension RunExecutor {
+    func perform(_ effect: RunEffect) async throws -> [RunEvent] {
+        switch effect {
+        case .prove(let wave): try await prove(wave)
+        case .invite(let nodes, _): try await invite(nodes)
+        case .knock(let gate, let place): try await knock(gate, place)
+        case .prepare(let node): try await prepare(node)
+        case .cordon(let node): try await cordon(node)
+        case .evict(let node, let pod, let uid): try await evict(pod, uid, from: node)
+        case .delete(let node, let pod, let uid, let waiver): try await delete(pod, uid, from: node, by: waiver)
+        case .perform(let node, let step, let bootID): try await performStep(step, on: node, rebootedFrom: bootID)
+        case .undo(let node, let step): try await undo(step, on: node)
+        case .probe(let node): try await probe(node)
+        case .uncordon(let node): try await uncordon(node)
+        case .inherit(let node, let heir): try await inherit(from: node, by: heir)
+        case .evacuate(let node): try await evacuate(node)
+        case .deleteNode(let node): try await delete(node)
+        case .steer(let nodes, let mark, let unmark): try await steer(nodes, mark: mark, unmark: unmark)
+        case .rebalance(let mayMove):
+            await aside { [rollout] in [rollout.nextRelocation(mayMove: mayMove)].compactMap(\.self) }
+        case .record, .wake, .conclude: []
+        }
+    }
+
+    /// No event where nothing can be proven now.
+    private func prove(_ number: Int) async throws -> [RunEvent] {
+        doubt = nil
+        guard let view = rollout.view, let wave = rollout.waveToProve, wave.number == number else { return [] }
+        if wave.nodes.isEmpty { return [admission(of: number, in: view, [])] }
+        let settled = Set(rollout.nodes.filter { $0.value.phase == .recovered }.map(\.key))
+        let remaining = wave.nodes + rollout.outline.waves[(rollout.waveIndex + 1)...].flatMap(\.nodes)
+        let question = CachedWaveValidationFailure.ValidationInput(
+            wave: wave,
+            remaining: remaining,
+            settled: settled,
+            cluster: view.picture
+        )
+        if let refutation, refutation.answers(question, at: time.now) {
+            return doubt(number, refutation.reason, fix: refutation.fix)
+        }
+        let verdict = await aside { [judge] in
+            judge.verdict(on: wave, remaining: remaining, settled: settled, in: view.picture)
+        }
+        switch verdict {
+        case .holds(let waiting):
+            if let reason = try await quorum?.obstacle(toLeaving: wave.nodes, in: view.picture) {
+                return try await beginElsewhere(than: wave, reason) ?? doubt(number, reason)
+            }
+            return [admission(of: number, in: view, waiting)]
+        case .replaced(let reason, let waves):
+            let difference = difference(from: waves)
+            if rollout.outline.haltsOnDrift {
+                return [.drifted(reason: "\(reason), and the policy is to halt on drift: \(difference)")]
+            }
+            return [.replanned(reason: "\(reason): \(difference)", waves: waves)]
+        case .refuted(let reason, let fix):
+            refutation = CachedWaveValidationFailure(question: question, reason: reason, fix: fix, at: time.now)
+            return try await beginElsewhere(than: wave, reason) ?? doubt(number, reason, fix: fix)
+        }
+    }
+
+    private func doubt(_ wave: Int, _ reason: String, fix: String? = nil) -> [RunEvent] {
+        doubt = reason
+        tellWaiting(.unproven(wave: wave, reason: reason, until: rollout.proofDeadline, fix: fix))
+        return []
+    }
+
+    /// What a new plan changes, for people.
+    private func difference(from waves: [PlannedWave]) -> String {
+        let before = rollout.outline.waves[rollout.waveIndex...]
+        var parts: [String] = []
+        if before.count != waves.count { parts.append("\(waves.count) waves are left, not \(before.count)") }
+        for (old, new) in zip(before, waves) where Set(old.nodes) != Set(new.nodes) {
+            let (was, becomes) = (old.nodes.sorted(), new.nodes.sorted())
+            parts.append("wave \(old.number) was \(Self.list(was)) and becomes \(Self.list(becomes))")
+        }
+        if parts.isEmpty { parts.append("the same waves in other rounds") }
+        return parts.prefix(3).joined(separator: "; ") + (parts.count > 3 ? "; and \(parts.count - 3) more" : "")
+    }
+
+    static func list(_ names: [String]) -> String {
+        names.prefix(6).joined(separator: ", ") + (names.count > 6 ? " and \(names.count - 6) more" : "")
+    }
+
+    /// Runs beside everything else: the proof of a big wave takes seconds, in which the lease has to be kept.
+    @concurrent nonisolated func aside<Value: Sendable>(_ body: @Sendable () -> Value) async -> Value { body() }
+
+    private func admission(of number: Int, in cluster: LiveCluster, _ waiting: Set<PodID>) -> RunEvent {
+        let healthy = cluster.healthyPods.filter { $0.key.mayKeepReplicas }
+        let waiting = podsWaitingForNode(on: rollout.wave?.nodes ?? [], in: cluster, waiting)
+        // What an earlier process of the run has begun to move is missed all the same.
+        let before = rollout.cordonedNodes.isEmpty ? [:] : rollout.baseline
+        let baseline = healthy.merging(before) { max($0, $1) }.sorted { $0.key < $1.key }.map {
+            WorkloadHealth(workload: $0.key, healthy: $0.value, waiting: waiting[$0.key])
+        }
+        return .waveAdmitted(wave: number, healthy: baseline)
+    }
+
+    /// Pods that are away as long as the nodes, by workload: those of the proof, those that a waiver lets, and those that are
+    /// made for these nodes.
+    func podsWaitingForNode(
+        on nodes: [String],
+        in cluster: LiveCluster,
+        _ proven: Set<PodID>
+    ) -> [WorkloadID: Int] {
+        let waivers = rollout.outline.waivers.filter { $0.letsPodsWait && time.now < $0.expires }
+        let accepted = Set(waivers.map(\.subject))
+        let pods = nodes.flatMap { cluster.pods(on: $0) }.filter { pod in
+            if !pod.isEvictable { return false }
+            if pod.role == .leavesWithNode || proven.contains(pod.id) { return true }
+            return !accepted.isEmpty && !accepted.isDisjoint(with: pod.waiverSubjects)
+        }
+        return pods.reduce(into: [:]) { counts, pod in
+            if let workload = pod.workload { counts[workload, default: 0] += 1 }
+        }
+    }
+
+    private func cordon(_ node: String) async throws -> [RunEvent] {
+        let wasOut = rollout.nodes[node]?.isCordoned == true
+        if !wasOut, rollout.nodes[node]?.hasFailedInService != true, let reason = try await objectionOfMachine(of: node)
+        {
+            return [.skipped(node: node, because: reason)]
+        }
+        do {
+            switch try await control.cordon(node: node, owner: setup.run.id) {
+            case .cordoned where wasOut:
+                report(.notice("\(node) was uncordoned during its drain: it is cordoned again"))
+                return [.foundOpen(node: node), .cordoned(node: node)]
+            case .cordoned, .alreadyOurs:
+                // It goes on without that where annotations may not be written.
+                if rollout.outline.returnsNodes { await tryOrLog { try await control.keepFromScaleDown(node: node) } }
+                if let wait = rollout.wordsOfWork(on: node) { report(.notice(wait)) }
+                return [.cordoned(node: node)]
+            case .gone: return [.skipped(node: node, because: .gone)]
+            case .foreign(let owner) where rollout.acceptsCordon(of: node, by: owner): return [.cordoned(node: node)]
+            case .foreign(let owner): return [.skipped(node: node, because: .cordoned(by: owner))]
+            }
+        } catch ClusterAPIError.denied(let reason) {
+            return [.skipped(node: node, because: .cordonDenied(reason))]
+        }
+    }
+
+    /// A machine that refuses the login, or is another node's, is found out before its pods leave.
+    ///
+    /// - Returns: nil where the node's maintenance can begin, or needs no machine.
+    private func objectionOfMachine(of node: String) async throws -> SkipReason? {
+        guard let job = setup.jobs[node], !job.steps.isEmpty else { return nil }
+        do {
+            _ = try await requireMachine(of: node, at: job.target)
+            return nil
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            return SkipReason.unreachable("\(error)")
+        }
+    }
+
+    private func uncordon(_ node: String) async throws -> [RunEvent] {
+        let reason: String
+        do {
+            switch try await control.uncordon(node: node, owner: setup.run.id) {
+            case .uncordoned:
+                if let job = setup.jobs[node] { await shell.leave(job.target) }
+                return [.uncordoned(node: node)]
+            case .nothingToDo: return [.foundOpen(node: node), .uncordoned(node: node)]
+            case .foreign(let owner) where rollout.acceptsCordon(of: node, by: owner):
+                return [.left(node: node, reason: "as before, by \(owner ?? "somebody else")")]
+            case .foreign(let owner) where !rollout.isAborting && rollout.nodes[node]?.needsNoReturn == true:
+                return [.skipped(node: node, because: .cordoned(by: owner))]
+            case .foreign(let owner): reason = "is cordoned by \(owner ?? "somebody else") now and is left as it is"
+            }
+        } catch ClusterAPIError.denied(let words) {
+            reason = "may not be uncordoned: \(words)"
+        }
+        if rollout.isAborting { return [.left(node: node, reason: reason)] }
+        return [.nodeFailed(node: node, phase: .returning, reason: reason)]
+    }
+
+    private func evict(_ pod: PodID, _ uid: String, from node: String) async throws -> [RunEvent] {
+        let admitted = RunEvent.evictionAdmitted(node: node, pod: pod, uid: uid)
+        if let reason = try await handOver(pod, uid) {
+            return outcome(of: .denied(message: reason), node, pod, uid, ifAdmitted: admitted)
+        }
+        return outcome(of: try await control.evict(pod: pod, uid: uid), node, pod, uid, ifAdmitted: admitted)
+    }
+
+    private func delete(_ pod: PodID, _ uid: String, from node: String, by waiver: String) async throws -> [RunEvent] {
+        let admitted = RunEvent.deletionAdmitted(node: node, pod: pod, uid: uid, waiver: waiver)
+        return outcome(of: try await control.delete(pod: pod, uid: uid), node, pod, uid, ifAdmitted: admitted)
+    }
+
+    private func outcome(
+        of answer: EvictionOutcome,
+        _ node: String,
+        _ pod: PodID,
+        _ uid: String,
+        ifAdmitted admitted: RunEvent
+    ) -> [RunEvent] {
+        func refused(_ reason: String, after pause: Duration) -> [RunEvent] {
+            DebugLog.retry(
+                "eviction",
+                delay: pause,
+                reason: "the eviction was refused",
+                ["node": node, "pod": "\(pod)"]
+            )
+            return [.evictionRefused(node: node, pod: pod, uid: uid, reason: reason, retryAt: time.now + pause)]
+        }
+        switch answer {
+        case .admitted, .namespaceTerminating: return [admitted]
+        case .gone: return [.podGone(node: node, pod: pod, uid: uid)]
+        case .budgetSpent(let message), .denied(let message):
+            return refused(message, after: pause(before: uid, on: node))
+        case .budgetNotCounted(let pause): return refused("its budget has not been counted", after: pause)
+        case .overloaded(let pause): return refused("the API server is overloaded", after: pause)
+        case .impossible(let message) where rollout.isRelocating(uid): return refused(message, after: .zero)
+        case .impossible(let message):
+            return [.nodeFailed(node: node, phase: .draining, reason: "\(pod) can never be evicted: \(message)")]
+        }
+    }
+
+    /// The longer a pod has been refused, the more rarely it is asked for.
+    private func pause(before uid: String, on node: String) -> Duration {
+        let since = rollout.nodes[node]?.refusedSince[uid] ?? time.now
+        return min(max(.seconds(5), time.now.since(since) / 8), .seconds(30))
+    }
+
+    private func performStep(_ step: Int, on node: String, rebootedFrom: String?) async throws -> [RunEvent] {
+        guard let job = setup.jobs[node], step < job.steps.count else {
+            return [.skipped(node: node, because: .gone)]
+        }
+        let version = rollout.wave?.version
+        let pass = pass(for: "\(version.map { "\($0)/" } ?? "")\(step)", step: step, on: node)
+        do {
+            var before = MachineIdentity(bootID: rebootedFrom ?? "")
+            if rebootedFrom == nil {
+                try await pass.admit()
+                before = try await requireMachine(of: node, at: job.target)
+                if let events = stepsOfAnotherMachine(before, on: node) { return events }
+                if step == 0 { try await control.vacate(node: node, owner: setup.run.id) }
+            }
+            guard isWanted(on: node) else { return [] }
+            rollout.take(.began(node: node), at: time.now)
+            let variables = job.variables(towards: version, from: rollout.view?.node(node)?.kubeletVersion)
+            var report = try await atWork(job.steps[step], on: node, at: job.target) { [shell] in
+                try await shell.perform(
+                    job.steps[step],
+                    on: job.target,
+                    variables: variables,
+                    rebootTimeout: job.rebootTimeout,
+                    rebootedFrom: rebootedFrom,
+                    pass: pass
+                )
+            }
+            guard report.outcome != .failed else {
+                let skip = rollout.nodes[node]?.skippedBy.map(SkipReason.wanted)
+                let reason = skip.map { "\($0.text): step \u{201C}\(report.name)\u{201D} was ended" } ?? report.trouble
+                return [
+                    .stepFinished(node: node, step: step, report: report),
+                    .nodeFailed(node: node, phase: .servicing, reason: reason),
+                ]
+            }
+            report.note(await tryOrLog { try await shell.identity(of: job.target) }, after: before)
+            return [.stepFinished(node: node, step: step, report: report)]
+        } catch let refusal as StepRefusedError {
+            return refusal.events
+        } catch is StepSkippedError {
+            return []
+        } catch is StepSupersededError {
+            return try await outbid(on: node)
+        } catch let error where error is CancellationError || error is ExecutionError || error is ClusterAPIError {
+            throw error
+        } catch {
+            return [.nodeFailed(node: node, phase: .servicing, reason: "\(error)")]
+        }
+    }
+
+    /// What was done on a machine is not done on the one that has taken its place since.
+    ///
+    /// - Returns: nil where it is the same one.
+    private func stepsOfAnotherMachine(_ identity: MachineIdentity, on node: String) -> [RunEvent]? {
+        guard let progress = rollout.nodes[node], progress.stepsDone > 0, let known = progress.machineID,
+            !identity.machineID.isEmpty, identity.machineID != known
+        else { return nil }
+        report(.notice("\(node) is now a different machine: its maintenance starts again"))
+        return Set(progress.changed + [0]).sorted(by: >).map { step in
+            .undone(node: node, step: step, report: StepReport(name: "gone with its machine", outcome: .alreadyDone))
+        }
+    }
+
+    /// A machine has seen a larger token than this run's. Either the run has lost the cluster, or somebody has set a clock
+    /// back: then the run, which has the lease, takes the next token.
+    private func outbid(on node: String) async throws -> [RunEvent] {
+        leaseProven = Instant(milliseconds: 0)
+        do { try await pass(for: "", step: 0, on: node, isInService: true).admit() } catch let refusal
+            as StepRefusedError
+        {
+            return refusal.events
+        }
+        let last = token ?? 0
+        let next = max(last + 1, time.now.milliseconds)
+        guard next - last > 1000 else {
+            let reason =
+                "its machine has served a later run, by the record in .evenkeel-locks there: \(StepSupersededError())"
+            return [.nodeFailed(node: node, phase: .servicing, reason: reason)]
+        }
+        token = next
+        return []
+    }
+
+    /// Runs the step's own undo; a step without scripts to take back has left nothing behind.
+    private func undo(_ step: Int, on node: String) async throws -> [RunEvent] {
+        func notUndone(_ name: String, _ reason: String) -> [RunEvent] {
+            let report = StepReport(name: name, outcome: .failed, failure: reason)
+            return [.undone(node: node, step: step, report: report), .left(node: node, reason: reason)]
+        }
+        guard let job = setup.jobs[node], step < job.steps.count else {
+            return notUndone("undo", "its steps are not known any more")
+        }
+        let done = job.steps[step]
+        let name = "undo of \(done.name)"
+        guard let script = done.undo else {
+            return [.undone(node: node, step: step, report: StepReport(name: name, outcome: .alreadyDone))]
+        }
+        let pass = pass(for: "\(step)/undo", step: step, on: node)
+        do {
+            try await pass.admit()
+            _ = try await requireMachine(of: node, at: job.target)
+            try await note(.undoing(node: node, step: step))
+            let undo = PlaybookStep(name: name, run: script, timeout: done.timeout, become: done.become)
+            let variables = job.variables(
+                towards: rollout.wave?.version,
+                from: rollout.view?.node(node)?.kubeletVersion
+            )
+            let report = try await atWork(undo, on: node, at: job.target) { [shell] in
+                try await shell.perform(
+                    undo,
+                    on: job.target,
+                    variables: variables,
+                    rebootTimeout: job.rebootTimeout,
+                    rebootedFrom: nil,
+                    pass: pass
+                )
+            }
+            let undone = RunEvent.undone(node: node, step: step, report: report)
+            guard report.outcome == .failed else { return [undone] }
+            return [undone, .left(node: node, reason: "\u{201C}\(name)\u{201D}: \(report.failure ?? "failed")")]
+        } catch is StepSkippedError {
+            return notUndone(name, "it was ended before it had begun, or its machine does not answer")
+        } catch let refusal as StepRefusedError {
+            return refusal.events
+        } catch let error where error is CancellationError || error is ExecutionError || error is ClusterAPIError {
+            throw error
+        } catch {
+            return notUndone(name, "\(error)")
+        }
+    }
+}
+
+extension StepReport {
+    /// Keeps who the machine is once a step has ended on it.
+    ///
+    /// - Parameter before: who it was when the step began; another boot id since is a reboot.
+    fileprivate mutating func note(_ identity: MachineIdentity?, after before: MachineIdentity) {
+        guard let identity else { return }
+        if !identity.machineID.isEmpty { machineID = identity.machineID }
+        if !before.bootID.isEmpty, !identity.bootID.isEmpty, identity.bootID != before.bootID {
+            bootID = identity.bootID
+        }
+    }
+}
+
+extension PlaybookStep {
+    /// Whether what it does can be taken back: by its own script, or as it changes nothing that lasts.
+    package var isUndoable: Bool { undo != nil || (run == nil && uploads.isEmpty) }
+}

@@ -1,0 +1,68 @@
+import ClusterModel
+import Config
+import Planning
+import Rollout
+
+/// What is done on a node while it is still in service.
+extension RunExecutor {
+    func prepare(_ node: String) async throws -> [RunEvent] {
+        guard let job = setup.jobs[node] else { return [.skipped(node: node, because: .gone)] }
+        tellOfPreparation()
+        var reports: [StepReport] = []
+        do {
+            _ = try await requireMachine(of: node, at: job.target)
+            for version in versions(of: node) {
+                let variables = job.variables(towards: version, from: rollout.view?.node(node)?.kubeletVersion)
+                if reports.isEmpty, let script = job.needed {
+                    let answer = try await shell.ask(needed: script, on: job.target, variables: variables)
+                    if answer.outcome == .alreadyDone { return [.skipped(node: node, because: .notNeeded)] }
+                    reports.append(answer)
+                }
+                for index in job.preparations.indices where reports.last?.outcome != .failed {
+                    let work = "prepare/\(version.map { "\($0)/" } ?? "")\(index)"
+                    reports.append(try await perform(job.preparations[index], of: job, variables, as: work))
+                }
+            }
+        } catch let refusal as StepRefusedError {
+            return refusal.events
+        } catch let error where error is CancellationError || error is ExecutionError {
+            throw error
+        } catch {
+            return [.nodeFailed(node: node, phase: .waiting, reason: "\(error)")]
+        }
+        guard let last = reports.last, last.outcome == .failed else { return [.prepared(node: node, steps: reports)] }
+        return [.nodeFailed(node: node, phase: .waiting, reason: last.trouble)]
+    }
+
+    private func tellOfPreparation() {
+        guard !hasToldOfPreparation else { return }
+        hasToldOfPreparation = true
+        report(
+            .notice(
+                "evenkeel: preparing \(rollout.outline.prepares.count.counted("node")), before the first leaves service"
+            )
+        )
+    }
+
+    /// The versions that the node comes to on its way, each of which may need images and packages of its own.
+    private func versions(of node: String) -> [Version?] {
+        let versions = rollout.outline.waves.filter { $0.nodes.contains(node) }.map(\.version)
+        return versions.isEmpty ? [nil] : versions
+    }
+
+    private func perform(
+        _ step: PlaybookStep,
+        of job: NodePlaybookJob,
+        _ variables: [String: String],
+        as work: String
+    ) async throws -> StepReport {
+        try await shell.perform(
+            step,
+            on: job.target,
+            variables: variables,
+            rebootTimeout: job.rebootTimeout,
+            rebootedFrom: nil,
+            pass: pass(for: work, step: 0, on: job.target.node, isInService: true)
+        )
+    }
+}

@@ -1,0 +1,48 @@
+import BackendAPI
+import ClusterModel
+import Rollout
+import Support
+
+/// Checks with a probe pod that a cordoned node can start pods.
+extension RunExecutor {
+    private static let shortestPollInterval: Duration = .milliseconds(200)
+    private static let longestPollInterval: Duration = .seconds(2)
+    /// A probe pod that waits longer than this is worth the request for its events.
+    private static let explanationDelay: Duration = .seconds(3)
+    /// The limit for a node that returns after an undo or an abort. Other nodes have `timeouts.nodeReady`.
+    private static let undoTimeout: Duration = .seconds(60)
+
+    /// - Returns: no event if the run does not need the result any more.
+    func probe(_ node: String) async throws -> [RunEvent] {
+        guard let probePods else { return [.probeUnavailable(node: node, reason: nil)] }
+        switch try await probePods.createProbePod(on: node) {
+        case .refused(let reason): return [.probeUnavailable(node: node, reason: reason)]
+        case .created(let pod):
+            let events = try await awaitStart(of: pod, on: node, probePods)
+            do { try await probePods.deleteProbePod(pod) } catch let error as ClusterAPIError {
+                report(.notice("\(node): the probe pod \(pod) is left behind, and ends within an hour: \(error)"))
+            }
+            return events
+        }
+    }
+
+    private func awaitStart(of pod: PodID, on node: String, _ probePods: any ProbePodAPI) async throws -> [RunEvent] {
+        let start = time.now
+        while rollout.wantsProbe(on: node) {
+            let waited = time.now.since(start)
+            switch try await probePods.status(ofProbePod: pod, explain: waited >= Self.explanationDelay) {
+            case .started: return [.podStarted(node: node, pod: nil)]
+            case .removed(let reason): return [.probeUnavailable(node: node, reason: reason)]
+            case .waiting(let reason):
+                let isVerifying = rollout.nodes[node]?.phase == .verifying && !rollout.isAborting
+                if !isVerifying, waited >= min(Self.undoTimeout, rollout.outline.deadlines.nodeReady) {
+                    return [.left(node: node, reason: "no pod starts there: \(reason)")]
+                }
+                tell(.probeWaits(node: node, reason: reason))
+            }
+            let interval = min(max(Self.shortestPollInterval, waited / 8), Self.longestPollInterval)
+            try await time.sleep(until: time.now + interval)
+        }
+        return []
+    }
+}

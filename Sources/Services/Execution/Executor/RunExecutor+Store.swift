@@ -1,0 +1,82 @@
+import BackendAPI
+import ClusterModel
+import Rollout
+import Support
+
+/// Keeping the campaign's state in the cluster beside the journal.
+extension RunExecutor {
+    /// Before anything is written, the lease included.
+    ///
+    /// - Throws: `ExecutionError.takenOver` where another machine has gone on with this run, `.journalCutOff` where this
+    ///   one has lost entries.
+    func refuseStaleJournal(_ past: [RecordedEvent]) async throws {
+        guard let store, let stored = await tryOrLog({ try await store.storedCampaign() }) else { return }
+        try await refuse(stored, past)
+    }
+
+    private func refuse(_ stored: StoredRunState, _ past: [RecordedEvent]) async throws {
+        if setup.takesOver { return }
+        guard let state = tryOrLog({ try SharedRunState(text: stored.text) }) else {
+            throw ExecutionError.unreadableCopy
+        }
+        if state.run.id == setup.run.id, !state.isWritten(by: setup.holder), try await state.isLatest(in: journal) {
+            return
+        }
+        if state.endedRuns.contains(setup.run.id), !state.isWritten(by: setup.holder) {
+            throw ExecutionError.takenOver(by: "another machine, and has come to its end there", at: nil)
+        }
+        guard state.run.id == setup.run.id else { return }
+        guard state.isWritten(by: setup.holder) else {
+            throw ExecutionError.takenOver(by: state.who, at: state.savedAt)
+        }
+        // Whatever is kept was in the journal before, with the same time.
+        guard past.contains(where: { $0.at >= state.savedAt }) else {
+            throw ExecutionError.journalCutOff(keptAt: state.savedAt)
+        }
+    }
+
+    /// - Throws: `ExecutionError.takenOver` where another machine has gone on with this run.
+    func openStore(_ past: [RecordedEvent]) async throws {
+        guard let store else { return }
+        do {
+            let stored = try await store.storedCampaign()
+            if let stored { try await refuse(stored, past) }
+            let last = stored.flatMap { stored in tryOrLog { try SharedRunState(text: stored.text) } }
+            endedRuns = last?.run.id == setup.run.id ? last?.ended ?? [] : last?.endedRuns ?? []
+            keeper = SharedRunStateWriter(store, time: time, version: stored?.version)
+        } catch let error as ClusterAPIError {
+            report(
+                .notice(
+                    "the state of the run cannot be stored in the cluster, so no other machine can take it over: \(error)"
+                )
+            )
+        }
+    }
+
+    func keep(_ event: RunEvent, at instant: Instant) async throws {
+        guard let keeper, SharedRunState.mustHold(event) else { return }
+        var state = SharedRunState(
+            run: setup.storedRun,
+            holder: setup.holder,
+            who: setup.hand?.who ?? setup.run.startedBy,
+            savedAt: instant
+        )
+        state.term = term
+        state.ended = endedRuns.isEmpty ? nil : endedRuns
+        state = state.standing(as: rollout, planned: setup.outline.waves).holding(digest)
+        do {
+            try await keeper.keep(state, after: event)
+        } catch ClusterAPIError.unreachable(let reason) {
+            // A later event brings all that is missing there.
+            report(
+                .notice(
+                    "the copy of this run in the cluster cannot be written, so no other machine can take the run over for now. "
+                        + "The run continues, and tries again with later events: \(reason)"
+                )
+            )
+        } catch let error as ClusterAPIError {
+            self.keeper = nil
+            report(.notice("the state of the run is no longer stored in the cluster: \(error)"))
+        }
+    }
+}

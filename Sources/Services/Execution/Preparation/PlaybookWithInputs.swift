@@ -1,0 +1,21 @@
+package import Config
+
+/// A plan's playbook, with a value for each of its inputs.
+package struct PlaybookWithInputs: Sendable {
+    package var playbook: Playbook
+    package var inputs: [String: String]
+
+    package init(playbook: Playbook, inputs: [String: String]) {
+        self.playbook = playbook
+        self.inputs = inputs
+    }
+
+    /// Values that nothing may show.
+    package var secrets: [String] { playbook.secretInputs.compactMap { inputs[$0] }.filter { !$0.isEmpty } }
+
+    /// The inputs that a record may hold.
+    package var openInputs: [String: String] {
+        let secret = Set(playbook.secretInputs)
+        return inputs.filter { !secret.contains($0.key) }
+    }
+}

@@ -1,0 +1,72 @@
+package import Config
+package import Planning
+package import Rollout
+
+extension RunSpec {
+    /// All that the rollout is told of a campaign.
+    ///
+    /// - Parameter times: of which the upper ends hold, as in the plan's calendar.
+    package init(
+        _ plan: Plan,
+        _ jobs: NodePlaybookJobs,
+        _ rules: RunExecutionSettings,
+        _ timeouts: TimeoutSettings,
+        expecting times: DurationEstimates
+    ) {
+        let all = jobs.byNode
+        self.init(
+            waves: plan.waves,
+            steps: all.mapValues { $0.steps.map(\.name) },
+            prepares: Set(all.filter { $0.value.hasPreparation }.keys),
+            leader: jobs.leader,
+            undoable: all.mapValues { job in Set(job.steps.indices.filter { job.steps[$0].isUndoable }) },
+            targetVersion: plan.campaign.targetVersion,
+            defaultBudget: plan.policy.defaultBudget,
+            soak: plan.policy.canary?.soak ?? .zero,
+            jobs: plan.policy.jobs,
+            waivers: plan.policy.waivers,
+            returnsNodes: plan.campaign.returnsNodes,
+            heir: plan.campaign.heir,
+            deletesNodes: plan.campaign.deletesNode,
+            steers: plan.policy.steering,
+            rebalances: plan.policy.rebalance,
+            pace: rules.pace,
+            maxOut: plan.policy.maxOut,
+            drainAhead: rules.drainAhead,
+            lastWave: rules.lastWave,
+            maxFailures: rules.maxFailures,
+            undoesFailures: rules.undoesFailures,
+            haltsOnDrift: rules.haltsOnDrift,
+            gates: rules.gates,
+            windows: rules.windows,
+            onWindowClose: rules.onWindowClose,
+            expected: ExpectedDurations(times),
+            deadlines: RunTimeouts(timeouts)
+        )
+        podsAtOnce = rules.podsAtOnce
+        (isUnattended, startsNoWave) = (rules.terms.maintenance != nil, rules.startsNoWave)
+    }
+}
+
+extension ExpectedDurations {
+    /// By the upper ends of the estimates.
+    package init(_ times: DurationEstimates) {
+        let recovery = times.recovery.high
+        self.init(
+            service: .seconds(times.service.high + recovery),
+            round: .seconds(times.round.high),
+            serviceByNode: times.serviceByNode.mapValues { .seconds($0.high + recovery) }
+        )
+    }
+}
+
+extension RunTimeouts {
+    fileprivate init(_ timeouts: TimeoutSettings) {
+        self.init(
+            drain: timeouts.drain,
+            pod: timeouts.pod,
+            nodeReady: timeouts.nodeReady,
+            recover: timeouts.recover
+        )
+    }
+}

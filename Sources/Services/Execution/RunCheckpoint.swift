@@ -1,0 +1,188 @@
+import ClusterModel
+package import Planning
+package import Rollout
+
+/// A run's events, brought down to what another machine needs: it grows with the nodes that are at work and with the
+/// names of those that are done, not with what they went through.
+package struct RunCheckpoint: Sendable {
+    /// Waves that are over, each as `END NODE…`, where a node is `NAME,OUT,BACK,STEPS` or `NAME,-,CODE,REASON`.
+    /// Older releases wrote `-` for the code.
+    private(set) var past: [[String]] = []
+    /// What has happened since, and what concerns nodes that are neither done nor left out.
+    private(set) var present: [RecordedEvent] = []
+
+    package init() {}
+
+    /// - Parameter wave: the one that was present before this happened.
+    package mutating func add(_ entry: RecordedEvent, in wave: Wave?) {
+        if entry.event.endsWaitForFirstPod {
+            present.removeAll { $0.event.isProbeUnavailable && $0.event.node == entry.event.node }
+        }
+        if case .waveFinished = entry.event, let wave {
+            close(wave, at: entry.at)
+        } else if SharedRunState.mustHold(entry.event) {
+            if case .steered = entry.event { present.removeAll { $0.event.isSteering } }
+            if entry.event.outdates { for index in present.indices { present[index].event.yield(to: entry.event) } }
+            present.append(entry.brief)
+        }
+    }
+
+    private mutating func close(_ wave: Wave, at end: Instant) {
+        var stories: [String: [RecordedEvent]] = [:]
+        for entry in present { if let node = entry.event.node { stories[node, default: []].append(entry) } }
+        let ends = wave.nodes.compactMap { node in Self.end(of: node, stories[node, default: []]).map { (node, $0) } }
+        past.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
+        let settled = Set(ends.map(\.0))
+        // A node without a probe pod is watched also after its wave.
+        present.removeAll { entry in !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true }
+        // Whatever has failed was taken up again by the one or the other.
+        let hasFailures = present.contains { if case .nodeFailed = $0.event { true } else { false } }
+        present = present.filter { entry in
+            if case .resumed = entry.event { return hasFailures }
+            return entry.event.node != nil || entry.event.outlivesWave
+        }
+    }
+
+    /// How it went with a node that is done or left out; nil where it is neither.
+    private static func end(of node: String, _ story: [RecordedEvent]) -> String? {
+        var (out, steps, isVerified): (Instant?, Int, Bool) = (nil, 0, false)
+        var (lastWord, openSince, end): (Instant?, Instant?, String?) = (nil, nil, nil)
+        for entry in story {
+            defer { lastWord = entry.at }
+            switch entry.event {
+            case .cordoned: (out, isVerified, openSince, end) = (out ?? entry.at, false, nil, nil)
+            case .foundOpen: openSince = lastWord
+            case .stepFinished(_, let step, let report) where report.outcome != .failed: steps = step + 1
+            case .verified: isVerified = true
+            case .uncordoned where isVerified, .left where isVerified, .retired, .deleted:
+                end = "\((out ?? entry.at).milliseconds),\((openSince ?? entry.at).milliseconds),\(steps)"
+            case .skipped(_, let reason, let code): end = "-,\(code?.rawValue ?? "-"),\(reason)"
+            case .nodeFailed: end = nil
+            default: break
+            }
+        }
+        return end
+    }
+}
+
+extension SharedRunState {
+    /// Events of which the same state follows as of all that the run has recorded.
+    package var story: [RecordedEvent] {
+        var story: [RecordedEvent] = []
+        if isReplanned == true, let waves {
+            let start = past?.first?.first.flatMap { Int64($0) } ?? run.startedAt.milliseconds
+            let event = RunEvent.replanned(reason: "these are the waves of the machine before", waves: waves)
+            story.append(RecordedEvent(at: Instant(milliseconds: start), event: event))
+        }
+        let watched = (baseline ?? []).compactMap(WorkloadHealth.init(brief:))
+        for (index, (texts, wave)) in zip(past ?? [], waves ?? []).enumerated() {
+            let isLast = index + 1 == past?.count
+            story += Self.wave(index + 1, texts, wave.nodes, isLast ? watched : [])
+        }
+        return story + events
+    }
+
+    private static func wave(
+        _ number: Int,
+        _ texts: [String],
+        _ nodes: [String],
+        _ healthy: [WorkloadHealth]
+    ) -> [RecordedEvent] {
+        let end = Instant(milliseconds: texts.first.flatMap { Int64($0) } ?? 0)
+        var events: [RecordedEvent] = []
+        var told: Set<Substring> = []
+        for text in texts.dropFirst() {
+            let parts = text.split(separator: ",", maxSplits: 3)
+            guard parts.count == 4 else { continue }
+            told.insert(parts[0])
+            events += node(String(parts[0]), parts[1], parts[2], String(parts[3]), end)
+        }
+        for node in nodes where !told.contains(node[...]) {
+            events.append(RecordedEvent(at: end, event: .uncordoned(node: node)))
+        }
+        events = events.enumerated().sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }.map(\.element)
+        let start = events.map(\.at).min() ?? end
+        return [RecordedEvent(at: start, event: .waveAdmitted(wave: number, healthy: healthy))] + events
+            + [RecordedEvent(at: end, event: .waveFinished(wave: number))]
+    }
+
+    private static func node(
+        _ node: String,
+        _ out: Substring,
+        _ back: Substring,
+        _ rest: String,
+        _ end: Instant
+    )
+        -> [RecordedEvent]
+    {
+        guard let out = Int64(out), let back = Int64(back) else {
+            let code = SkipCode(rawValue: String(back))
+            return [RecordedEvent(at: end, event: .skipped(node: node, reason: rest, code: code))]
+        }
+        let (first, last) = (Instant(milliseconds: out), Instant(milliseconds: back))
+        var events: [(Instant, RunEvent)] = [(first, .cordoned(node: node)), (first, .drained(node: node))]
+        if let steps = Int(rest), steps > 0 {
+            let report = StepReport(name: "the steps before", outcome: .alreadyDone)
+            events.append((last, .stepFinished(node: node, step: steps - 1, report: report)))
+        }
+        events += [(last, .verified(node: node)), (last, .uncordoned(node: node))]
+        return events.map { RecordedEvent(at: $0.0, event: $0.1) }
+    }
+}
+
+extension RecordedEvent {
+    /// Without long texts that only people read.
+    fileprivate var brief: RecordedEvent {
+        if case .probeUnavailable(let node, _) = event {
+            return RecordedEvent(at: at, event: .probeUnavailable(node: node, reason: nil))
+        }
+        guard case .stepFinished(let node, let step, var report) = event else { return self }
+        report.output = ""
+        return RecordedEvent(at: at, event: .stepFinished(node: node, step: step, report: report))
+    }
+}
+
+extension RunEvent {
+    fileprivate var isSteering: Bool {
+        switch self {
+        case .steering, .steered: true
+        default: false
+        }
+    }
+
+    fileprivate var isProbeUnavailable: Bool { if case .probeUnavailable = self { true } else { false } }
+
+    fileprivate var endsWaitForFirstPod: Bool {
+        switch self {
+        case .podStarted, .probeUnavailable, .drained, .skipped: true
+        default: false
+        }
+    }
+
+    /// Earlier ones of its kind have less to say from now on.
+    fileprivate var outdates: Bool {
+        switch self {
+        case .takenUp, .waveAdmitted: true
+        default: false
+        }
+    }
+
+    /// Gives up what only the latest of its kind has to say.
+    fileprivate mutating func yield(to later: RunEvent) {
+        switch (self, later) {
+        case (.takenUp(var hand), .takenUp):
+            hand.steps = []
+            hand.files = nil
+            self = .takenUp(by: hand)
+        case (.waveAdmitted(let wave, _), .waveAdmitted): self = .waveAdmitted(wave: wave, healthy: [])
+        default: break
+        }
+    }
+
+    fileprivate var outlivesWave: Bool {
+        switch self {
+        case .takenUp, .stopRequested: true
+        default: isSteering
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package import ClusterModel
+import Synchronization
+
+/// The steps that are at work on machines, as their scripts tell it from anywhere, and how long steps have taken.
+final class RunningStepTracker: Sendable {
+    private struct Step {
+        var name: String
+        var since: Instant
+        var until: Instant?
+        var isBlocked = false
+        var output: (@Sendable () -> String)?
+    }
+
+    private struct State {
+        var steps: [String: Step] = [:]
+        /// By the step's name.
+        var times: [String: [Duration]] = [:]
+    }
+
+    private let state = Mutex(State())
+
+    /// So many lines say what a step is doing.
+    private static let lines = 5
+    /// More say nothing new about what is usual.
+    private static let mostTimes = 50
+
+    func begin(_ name: String, on node: String, at now: Instant) {
+        state.withLock { $0.steps[node] = Step(name: name, since: now) }
+    }
+
+    /// - Parameter isDone: it has done its work here, so that its time says how long it takes elsewhere.
+    func end(on node: String, isDone: Bool, at now: Instant) {
+        state.withLock { state in
+            guard let step = state.steps.removeValue(forKey: node), isDone else { return }
+            let times = state.times[step.name, default: []] + [now.since(step.since)]
+            state.times[step.name] = times.suffix(Self.mostTimes)
+        }
+    }
+
+    func note(_ activity: StepActivity, on node: String, at now: Instant) {
+        state.withLock { state in
+            guard var step = state.steps[node] else { return }
+            switch activity {
+            case .script(let limit, let output):
+                (step.until, step.output, step.isBlocked) = (now + limit, output, false)
+            case .busyMachine: (step.until, step.isBlocked) = (nil, true)
+            case .reboot(let limit): (step.until, step.isBlocked) = (now + limit, false)
+            case .notice, .retry: break
+            }
+            state.steps[node] = step
+        }
+    }
+
+    func atWork(on node: String) -> RunningStepStatus? {
+        let (step, times) = state.withLock { ($0.steps[node], $0.times) }
+        guard let step else { return nil }
+        let usual = times[step.name].map { $0.sorted()[$0.count / 2] }
+        let lines = step.output?().split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) } ?? []
+        return RunningStepStatus(
+            name: step.name,
+            since: step.since,
+            until: step.until,
+            usual: usual,
+            output: lines.suffix(Self.lines).map { String($0.prefix(300)) },
+            isBlocked: step.isBlocked
+        )
+    }
+}
+
+extension RunningStepStatus {
+    /// What it does, for how long, and when it gives up.
+    package func text(at now: Instant) -> String {
+        var text = "\u{201C}\(name)\u{201D} has run for \(DurationFormatter.text(now.since(since)))"
+        if let usual { text += " (\(DurationFormatter.text(usual)) on other nodes)" }
+        if isBlocked { return "\(text): another script that Evenkeel started is still at work there" }
+        if let until, until > now { text += ", and fails in \(DurationFormatter.text(until.since(now)))" }
+        return text + (output.last.map { "; it says: \($0)" } ?? "")
+    }
+}

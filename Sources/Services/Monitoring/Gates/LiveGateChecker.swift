@@ -1,0 +1,148 @@
+package import ClusterModel
+package import Config
+import Execution
+import Foundation
+import HTTP
+import NIOCore
+import NIOPosix
+import Support
+
+/// Looks at gates from this machine, or through a node.
+package struct LiveGateChecker: GateChecker {
+    private static let patience: Int64 = 10
+    private let nodes: OnNodeGateChecker?
+    private let budgets: (any BurnRateChecker)?
+    private let authorities: String?
+
+    /// - Parameters:
+    ///   - nodes: for gates with `via`.
+    ///   - budgets: for gates on an error budget.
+    ///   - authorities: a file of certificate authorities that servers may have besides the machine's.
+    package init(nodes: OnNodeGateChecker? = nil, budgets: (any BurnRateChecker)? = nil, authorities: String? = nil) {
+        self.nodes = nodes
+        self.budgets = budgets
+        self.authorities = authorities
+    }
+
+    package func shutdown() async throws { try await nodes?.shutdown() }
+
+    package func obstacle(
+        at gate: GateSettings,
+        variables: [String: String],
+        in cluster: Cluster?
+    ) async throws -> String? {
+        if let via = gate.via {
+            let node = via == GateSettings.ownNode ? variables["NODE"] : via
+            return try await nodes?.obstacle(at: gate, from: node ?? "", variables: variables)
+                ?? (nodes == nil ? "there is no way to \(via)" : nil)
+        }
+        do {
+            switch gate.kind {
+            case .http(let url): return try await http(url)
+            case .tcp(let host, let port): return try await tcp(host, port)
+            case .prometheus(let query, let server, let below, let above):
+                return try await prometheus(query, server, below, above)
+            case .command(let script): return try await LocalCommand.failure(of: script, variables: variables)
+            case .controlPlane: return controlPlane(cluster)
+            case .workloads: return workloads(cluster)
+            case .approval(let file):
+                let isThere = FileManager.default.fileExists(atPath: file)
+                return isThere ? nil : "waits for a person: `touch \(file)` approves"
+            case .objective(let name, let limit, let time):
+                guard let budgets else { return "nobody keeps a record of \(name)" }
+                return try await budgets.obstacle(objective: name, below: limit, over: time, in: cluster)
+            }
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            return "\(error)"
+        }
+    }
+
+    private func http(_ url: String) async throws -> String? {
+        let answer = try await answer(url, of: url, logAs: HTTPLogLabel("gate"))
+        return (200..<400).contains(answer.status) ? nil : "\(url.urlWithoutSecrets) answers \(answer.status)"
+    }
+
+    private func tcp(_ host: String, _ port: Int) async throws -> String? {
+        do {
+            let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+                .connectTimeout(.seconds(Self.patience)).connect(host: host, port: port).get()
+            try await channel.close()
+            return nil
+        } catch {
+            guard let trouble = ConnectionErrorMessage(error, to: "\(host):\(port)") else { throw error }
+            return "\(trouble)"
+        }
+    }
+
+    private func answer(_ url: String, of server: String, logAs label: HTTPLogLabel) async throws -> HTTPResponse {
+        do {
+            let client = HTTPClient(.asking(trusting: authorities))
+            let request = HTTPRequest(.GET, url, limit: .seconds(Self.patience), logLabel: label)
+            return try await client.exchange(request, upTo: 1 << 22)
+        } catch {
+            throw ConnectionErrorMessage(error, to: server).map { UserError("\($0)") } ?? error
+        }
+    }
+
+    private func prometheus(
+        _ query: String,
+        _ server: String,
+        _ below: Double?,
+        _ above: Double?
+    ) async throws -> String? {
+        let place = server.urlWithoutSecrets
+        var parts = URLComponents(string: server + "/api/v1/query")
+        parts?.queryItems = [URLQueryItem(name: "query", value: query)]
+        // A plus sign would be read as a space.
+        guard let url = parts?.string?.replacing("+", with: "%2B") else { return "\(place) is no URL" }
+        let answer = try await answer(url, of: server, logAs: HTTPLogLabel("prometheus", path: "/api/v1/query"))
+        guard answer.status == 200 else { return "\(place) answers \(answer.status)" }
+        guard let values = PrometheusInstantQuery.values(in: Data(answer.bytes)) else {
+            return "\(place) gives no instant vector for the query"
+        }
+        return PrometheusInstantQuery.obstacle(in: values, below: below, above: above)
+    }
+
+    private func workloads(_ cluster: Cluster?) -> String? {
+        guard let cluster else { return "the cluster has not been seen yet" }
+        let incomplete = cluster.incompleteWorkloads
+        if incomplete.isEmpty { return nil }
+        let more = incomplete.count > 3 ? "; and \(incomplete.count - 3) more" : ""
+        return incomplete.prefix(3).joined(separator: "; ") + more
+    }
+
+    private func controlPlane(_ cluster: Cluster?) -> String? {
+        guard let cluster else { return "the cluster has not been seen yet" }
+        let controlPlane = cluster.controlPlane
+        for node in cluster.nodes where controlPlane.contains(node.name) && !node.ready {
+            return "the control-plane node \(node.name) is not Ready"
+        }
+        let parts = [
+            ("API server", controlPlane.servers), ("member of etcd", controlPlane.members),
+            ("member of the etcd for events", controlPlane.eventMembers),
+        ]
+        for (part, places) in parts {
+            for (node, health) in places.sorted(by: { $0.key < $1.key }) where health != .sound {
+                return "the \(part) on \(node) is not Ready"
+            }
+        }
+        return nil
+    }
+}
+
+/// Looks at how fast an objective's error budget burns.
+package protocol BurnRateChecker: Sendable {
+    /// - Parameters:
+    ///   - objective: its name in the settings.
+    ///   - limit: how many times as fast as it may.
+    /// - Returns: why the gate is closed, with the numbers; nil where it is open.
+    func obstacle(
+        objective: String,
+        below limit: Double,
+        over length: Duration,
+        in cluster: Cluster?
+    ) async throws
+        -> String?
+}

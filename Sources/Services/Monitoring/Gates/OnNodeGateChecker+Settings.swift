@@ -1,0 +1,23 @@
+package import ClusterModel
+package import Config
+package import NodeAccess
+
+extension OnNodeGateChecker {
+    /// Nil where no gate goes through a node.
+    ///
+    /// - Throws: ``Ports/Objection`` where the cluster has no such node.
+    package static func open(
+        _ settings: Settings,
+        _ access: SSHAccessResolver,
+        in cluster: Cluster
+    ) async throws -> OnNodeGateChecker? {
+        let named = Set(settings.gates.compactMap(\.via))
+        if named.isEmpty { return nil }
+        var access = access
+        var nodes = try access.targets(of: named.subtracting([GateSettings.ownNode]), in: cluster, for: "gates")
+        if named.contains(GateSettings.ownNode) {
+            for node in cluster.nodes where nodes[node.name] == nil { nodes[node.name] = access.target(of: node) }
+        }
+        return OnNodeGateChecker(try await access.shell(), nodes: nodes, authorities: settings.ca)
+    }
+}

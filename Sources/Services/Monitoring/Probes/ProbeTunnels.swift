@@ -1,0 +1,114 @@
+import Config
+package import Execution
+import Foundation
+import HTTP
+package import NodeAccess
+import SSH
+import Support
+
+/// The ways through nodes to what can be seen from there only.
+///
+/// Where the way itself is broken a look was missed: that says nothing of the workload.
+package actor ProbeTunnels {
+    private let shell: SSHNodeShell
+    private let nodes: [String: NodeSSHTarget]
+    private let authorities: String?
+    private var ways: [String: SSHPortForwarding] = [:]
+    private var dialling: Set<String> = []
+
+    /// A node that does not answer within this time is not there.
+    private static let patience = Duration.seconds(2)
+
+    /// - Parameter authorities: a file of certificate authorities that servers may have besides the machine's.
+    package init(_ shell: SSHNodeShell, nodes: [String: NodeSSHTarget], authorities: String? = nil) {
+        self.authorities = authorities
+        self.shell = shell
+        self.nodes = nodes
+    }
+
+    /// Whether there is a connection to the node; while one is made, others do not wait for it.
+    func isOpen(to node: String) async throws -> Bool {
+        guard let target = nodes[node] else { return false }
+        if await shell.isConnected(to: target) { return true }
+        guard dialling.insert(node).inserted else { return false }
+        defer { dialling.remove(node) }
+        do {
+            try await shell.connect(target)
+            return true
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            DebugLog.dropped(error)
+            return false
+        }
+    }
+
+    func look(_ probe: ProbeSettings, from node: String) async throws -> LiveWorkloadProber.Outcome {
+        guard let target = nodes[node] else { return .missed }
+        do {
+            switch probe.target {
+            case .http(let url, let statuses, let body):
+                return try await web(url, statuses, body, probe.timeout, target)
+            case .tcp(let host, let port):
+                try await shell.knock(at: host, port: port, from: target, limit: probe.timeout)
+                return .good
+            case .command(let script):
+                let result = try await shell.look(script, purpose: "probe", on: target, timeout: probe.timeout)
+                return result.succeeded ? .good : .failed
+            case .prometheus, .api: return .missed
+            }
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch SSHError.forwardingRefused {
+            return .failed
+        } catch SSHError.timedOut(_, .forwarding, _), SSHError.commandTimedOut {
+            return await shell.isThere(target, within: Self.patience) ? .failed : .missed
+        } catch {
+            DebugLog.dropped(error)
+            return .missed
+        }
+    }
+
+    func shutdown() async throws {
+        ways = [:]
+        await shell.close()
+    }
+
+    // MARK: Web
+
+    private func web(
+        _ text: String,
+        _ statuses: ClosedRange<Int>,
+        _ body: String?,
+        _ limit: Duration,
+        _ target: NodeSSHTarget
+    ) async throws -> LiveWorkloadProber.Outcome {
+        guard let url = URLComponents(string: text), let host = url.host else { return .missed }
+        let port = url.port ?? (url.scheme == "https" ? 443 : 80)
+        let forwarding = try await forwarding(to: host, port, target)
+        let look = HTTPProbe(url: text, statuses: statuses, body: body)
+        var web = HTTPOptions.probing(trusting: authorities)
+        web.dialled = ("127.0.0.1", forwarding.port)
+        let way = web
+        do {
+            if try await LiveWorkloadProber.within(limit, { try await look.holds(by: way) }) == true {
+                return .good
+            }
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            DebugLog.dropped(error)
+            // Whether the workload or the way failed is found out below.
+        }
+        guard forwarding.isOpen else { return .missed }
+        return await shell.isThere(target, within: Self.patience) ? .failed : .missed
+    }
+
+    private func forwarding(to host: String, _ port: Int, _ target: NodeSSHTarget) async throws -> SSHPortForwarding {
+        let key = "\(target.node) \(host):\(port)"
+        if let forwarding = ways[key], forwarding.isOpen { return forwarding }
+        let forwarding = try await shell.forward(to: host, port: port, from: target)
+        ways[key] = forwarding
+        return forwarding
+    }
+}

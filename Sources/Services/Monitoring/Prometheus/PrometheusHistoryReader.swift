@@ -1,0 +1,151 @@
+package import Availability
+import ClusterModel
+package import Config
+import Foundation
+import HTTP
+import Support
+
+/// What a Prometheus recorded of workloads, step by step.
+package struct PrometheusHistoryReader: Sendable {
+    /// In the settings; one that cannot be asked is said, and left out.
+    private let named: [ProbeSettings]
+    /// On the command line; one that cannot be asked is an error.
+    package var asked: [ProbeSettings]
+    private let authorities: String?
+    private let note: @Sendable (String) -> Void
+
+    /// Prometheus gives 11,000 points at most.
+    private static let pointsAtOnce: Int64 = 10_000
+    private static let patience = Duration.seconds(30)
+
+    /// - Parameters:
+    ///   - authorities: a file of certificate authorities that the server may have besides the machine's.
+    ///   - note: told of what is left out.
+    package init(
+        named: [ProbeSettings] = [],
+        asked: [ProbeSettings] = [],
+        authorities: String? = nil,
+        note: @escaping @Sendable (String) -> Void = { _ in }
+    ) {
+        self.named = named
+        self.asked = asked
+        self.authorities = authorities
+        self.note = note
+    }
+
+    /// - Throws: ``Ports/Objection`` where one of the command line cannot be asked.
+    package func records(in window: Interval) async throws -> [ProbeRecord] {
+        var records: [ProbeRecord] = []
+        for probe in asked { records.append(try await record(probe, window)) }
+        for probe in named {
+            do { records.append(try await record(probe, window)) } catch let error as UserError {
+                note("\(probe.workload): left out: \(error)")
+            }
+        }
+        return records
+    }
+
+    private func record(_ probe: ProbeSettings, _ window: Interval) async throws -> ProbeRecord {
+        guard case .prometheus(let query, let server, let least) = probe.target else {
+            return ProbeRecord(ProbeID(probe), sources: [])
+        }
+        var fold = ProbeUpOrDownPeriodBuilder(every: probe.interval)
+        var isEmpty = true
+        let step = probe.interval.milliseconds
+        // Round moments, so that the same question has the same answer whenever it is asked.
+        var start = (window.start.milliseconds + step - 1) / step * step
+        while start < window.end.milliseconds {
+            let end = min(start + (Self.pointsAtOnce - 1) * step, window.end.milliseconds - 1)
+            for point in try await points(query, server, from: start, to: end, step: step) {
+                isEmpty = false
+                let isUp = point.lowest >= least
+                fold.take(isUp ? .good(.zero) : .failed, at: Instant(milliseconds: point.at))
+            }
+            start += Self.pointsAtOnce * step
+        }
+        if isEmpty { note("\(probe.workload): the query `\(query)` has no data in this time: check its names") }
+        return ProbeRecord(ProbeID(probe), sources: [fold.changes()])
+    }
+
+    private func points(
+        _ query: String,
+        _ server: String,
+        from start: Int64,
+        to end: Int64,
+        step: Int64
+    ) async throws -> [(at: Int64, lowest: Double)] {
+        let place = server.urlWithoutSecrets
+        var parts = URLComponents(string: server + "/api/v1/query_range")
+        parts?.queryItems = [
+            URLQueryItem(name: "query", value: query), URLQueryItem(name: "start", value: "\(Double(start) / 1000)"),
+            URLQueryItem(name: "end", value: "\(Double(end) / 1000)"),
+            URLQueryItem(name: "step", value: "\(Double(step) / 1000)"),
+        ]
+        // A plus sign would be read as a space.
+        guard let url = parts?.string?.replacing("+", with: "%2B") else {
+            throw UserError("\(place): is no URL: write it as http://prometheus:9090")
+        }
+        let (status, body) = try await answer(url, server)
+        guard let document = tryOrLog({ try JSONDecoder().decode(RangeResponse.self, from: body) }) else {
+            throw UserError("\(place): answers \(status), and no JSON of a Prometheus: check the URL")
+        }
+        guard let data = document.data else {
+            throw UserError("\(place): \(document.error ?? "answers \(status)"): correct the query `\(query)`")
+        }
+        return data.lowest
+    }
+
+    private func answer(_ url: String, _ server: String) async throws -> (Int, Data) {
+        do {
+            let client = HTTPClient(.asking(trusting: authorities))
+            let label = HTTPLogLabel("prometheus", path: "/api/v1/query_range")
+            let request = HTTPRequest(.GET, url, limit: Self.patience, logLabel: label)
+            let answer = try await client.exchange(request, upTo: 1 << 26)
+            return (answer.status, Data(answer.bytes))
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            let reason =
+                ConnectionErrorMessage(error, to: server).map { "\($0)" } ?? "\(server.urlWithoutSecrets): \(error)"
+            throw UserError("\(reason): is it the URL of a Prometheus?")
+        }
+    }
+}
+
+extension PrometheusHistoryReader {
+    /// The answer to a range query (Prometheus HTTP API, `/api/v1/query_range`): a matrix.
+    private struct RangeResponse: Decodable {
+        var data: Matrix?
+        var error: String?
+    }
+
+    private struct Matrix: Decodable {
+        var result: [Series]
+
+        /// Of all series together, at each moment that any of them has a value for. One that is no number is none: it is what a
+        /// share of good answers comes to when nobody asks.
+        var lowest: [(at: Int64, lowest: Double)] {
+            var lowest: [Int64: Double] = [:]
+            for value in result.flatMap(\.values) where !value.value.isNaN {
+                lowest[value.at] = min(lowest[value.at] ?? .infinity, value.value)
+            }
+            return lowest.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+        }
+    }
+
+    private struct Series: Decodable {
+        var values: [Sample]
+    }
+
+    /// `[ seconds, "value" ]`.
+    private struct Sample: Decodable {
+        var at: Int64
+        var value: Double
+
+        init(from decoder: any Decoder) throws {
+            var list = try decoder.unkeyedContainer()
+            at = Int64((try list.decode(Double.self) * 1000).rounded())
+            value = Double(try list.decode(String.self)) ?? .nan
+        }
+    }
+}

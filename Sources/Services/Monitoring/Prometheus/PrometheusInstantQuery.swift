@@ -1,0 +1,58 @@
+import Foundation
+import Support
+
+/// The answer to an instant query (Prometheus HTTP API, `/api/v1/query`): a vector, or a scalar.
+enum PrometheusInstantQuery {
+    private struct VectorResponse: Decodable {
+        struct Body: Decodable {
+            var resultType: String
+            var result: [VectorElement]
+        }
+
+        var data: Body
+    }
+
+    private struct ScalarResponse: Decodable {
+        struct Body: Decodable {
+            var result: Sample
+        }
+
+        var data: Body
+    }
+
+    private struct VectorElement: Decodable {
+        var value: Sample
+    }
+
+    /// `[ time, "value" ]`.
+    private struct Sample: Decodable {
+        var value: Double?
+
+        init(from decoder: any Decoder) throws {
+            var list = try decoder.unkeyedContainer()
+            _ = try list.decode(Double.self)
+            value = Double(try list.decode(String.self))
+        }
+    }
+
+    static func values(in data: Data) -> [Double]? {
+        let decoder = JSONDecoder()
+        if let document = try? decoder.decode(VectorResponse.self, from: data) {
+            return document.data.result.compactMap(\.value.value)
+        }
+        return tryOrLog { try decoder.decode(ScalarResponse.self, from: data) }.map {
+            [$0.data.result.value].compactMap { $0 }
+        }
+    }
+
+    /// Nothing measured is no proof that all is well; neither is a value that is no number.
+    static func obstacle(in values: [Double], below: Double?, above: Double?) -> String? {
+        if values.isEmpty { return "the query has no value" }
+        for value in values {
+            if value.isNaN { return "the query's value is no number" }
+            if let below, value >= below { return "the query's value is \(value), not below \(below)" }
+            if let above, value <= above { return "the query's value is \(value), not above \(above)" }
+        }
+        return nil
+    }
+}

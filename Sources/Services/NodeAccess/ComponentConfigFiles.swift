@@ -1,0 +1,106 @@
+package import Execution
+import SSH
+
+/// How the programs of Kubernetes are set up on a machine, in their own words.
+package struct ComponentConfigFiles: Hashable, Sendable {
+    /// Arguments of the kubelet, from its command line or from a file that people and kubeadm write.
+    package struct KubeletArguments: Hashable, Sendable {
+        /// Nil for a command line.
+        package var file: String?
+        package var words: [String]
+    }
+
+    package struct ConfigFile: Hashable, Sendable {
+        package var path: String
+        /// Without what may be a secret.
+        package var text: String
+    }
+
+    package var kubelet: [KubeletArguments] = []
+    package var files: [ConfigFile] = []
+    /// The version of the machine's control groups; nil where it is not Linux's usual folder.
+    package var controlGroups: Int?
+    /// User IDs that the kubelet may give to pods reach to the last one there is.
+    package var endsWithLastID = false
+
+    /// Reads the lines of ``script``.
+    init(_ text: String) {
+        for line in text.split(whereSeparator: \.isNewline) {
+            let parts = line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
+            guard parts.count == 3 else { continue }
+            switch parts[0] {
+            case "words":
+                // A variable of a shell has quotes around all of them.
+                let words = parts[2].split { $0 == " " || $0 == "\"" || $0 == "'" }.map(String.init)
+                kubelet.append(KubeletArguments(file: parts[1].isEmpty ? nil : parts[1], words: words))
+            case "line":
+                if files.last?.path != parts[1] { files.append(ConfigFile(path: parts[1], text: "")) }
+                files[files.count - 1].text += parts[2] + "\n"
+            case "cgroups": controlGroups = Int(parts[1])
+            case "last-id": endsWithLastID = true
+            default: continue
+            }
+        }
+    }
+
+    /// Names the files by the arguments that name them. What may be a secret never leaves the machine.
+    static let script = #"""
+        export LC_ALL=C PATH="${PATH:-/usr/bin:/bin}:/usr/sbin:/sbin"
+        tab=$(printf '\t')
+        text() { cat "$1" 2>/dev/null || sudo -n cat "$1" 2>/dev/null; }
+        named() { printf '%s\n' "$1" | tr ' ' '\n' | sed -n "s/.*--$2=\([^\"' ]*\).*/\1/p" | head -n 1; }
+        # Leaves out a secret with all that is indented below it.
+        show() {
+            text "$1" | awk -v path="$1" '
+                { match($0, /^[ -]*/); depth = RLENGTH }
+                hidden && (depth > level || !NF) { next }
+                { hidden = 0 }
+                /([Ss]ecret|[Hh]eader|[Tt]oken|[Pp]assword)[A-Za-z]*:/ { hidden = 1; level = depth; next }
+                { gsub(/\t/, " "); printf "line\t%s\t%s\n", path, $0 }'
+        }
+        running=
+        for process in /proc/[0-9]*; do
+            case "$(cat "$process/comm" 2>/dev/null)" in
+                kubelet) running=$(tr '\0' ' ' <"$process/cmdline" 2>/dev/null) ;;
+            esac
+        done
+        printf 'words\t\t%s\n' "$running"
+        for file in /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet; do
+            text "$file" | sed -n "s|^[A-Z_]*=\(.*\)|words$tab$file$tab\1|p"
+        done
+        config=$(named "$running" config)
+        show "${config:-/var/lib/kubelet/config.yaml}"
+        manifests=$(for file in /etc/kubernetes/manifests/*.yaml; do text "$file"; done)
+        for argument in config audit-policy-file encryption-provider-config admission-control-config-file; do
+            file=$(named "$manifests" "$argument")
+            test -z "$file" || show "$file"
+        done
+        case "$(stat -f -c %T /sys/fs/cgroup 2>/dev/null)" in
+            cgroup2fs) printf 'cgroups\t2\t\n' ;;
+            tmpfs) printf 'cgroups\t1\t\n' ;;
+        esac
+        cat /etc/subuid /etc/subgid 2>/dev/null |
+            awk -F: '$1 == "kubelet" && $2 + $3 >= 4294967295 { printf "last-id\t\t\n"; exit }'
+        exit 0
+        """#
+}
+
+extension SSHNodeShell {
+    /// Asks a node how its programs of Kubernetes are set up, as the user who logs in, and with sudo where that needs no password.
+    ///
+    /// - Throws: ``SSHError``, or `CancellationError`.
+    package func componentFiles(
+        of node: NodeSSHTarget,
+        timeout: Duration = .seconds(30)
+    ) async throws -> ComponentConfigFiles {
+        let result = try await run(
+            "sh -s",
+            purpose: "read component files",
+            standardInput: Array(ComponentConfigFiles.script.utf8),
+            on: node,
+            timeout: timeout
+        )
+        guard result.succeeded else { throw SSHError.commandRefused(node.endpoint) }
+        return ComponentConfigFiles(result.standardOutput.text)
+    }
+}

@@ -1,0 +1,84 @@
+import ClusterModel
+
+/// Takes the member of a dead control-plane node out of etcd, through the members that are left.
+///
+/// etcd goes on counting a member whose machine is gone: in every majority, and against the machine that comes in its place.
+package struct EtcdMemberRemoval: Hashable, Sendable {
+    var member: EtcdStatusReport.Member
+    /// The control-plane node that is asked for it.
+    var through: String
+    /// How many members with a vote are left.
+    var votersLeft: Int
+
+    struct UnsafeRemovalError: Error, Hashable, CustomStringConvertible {
+        var description: String
+    }
+
+    /// - Parameters:
+    ///   - reports: what the members on the other control-plane nodes say.
+    /// - Returns: nil where etcd does not count the node.
+    /// - Throws: ``Refusal`` where it is not certain whose a member is, or no healthy majority would be left.
+    init?(of node: Node, in cluster: Cluster, _ reports: [String: EtcdStatusReport]) throws(UnsafeRemovalError) {
+        let led = reports.filter { !$0.value.leader.isEmpty }.sorted { $0.key < $1.key }
+        guard let (through, view) = led.first(where: { !$0.value.members.isEmpty }) else {
+            throw UnsafeRemovalError(
+                description: "etcd has no leader: a majority of its members must run to take one out"
+            )
+        }
+        guard let member = try Self.member(of: node, in: cluster, view.members) else { return nil }
+        let answering = Set(reports.values.map(\.id))
+        if answering.contains(member.id) || view.leader == member.id {
+            throw UnsafeRemovalError(description: "etcd's member \(member.text) is alive: that machine is not off")
+        }
+        let voters = view.members.filter { !$0.isLearner && $0.id != member.id }
+        let following = Set(led.filter { $0.value.leader == view.leader }.map(\.value.id))
+        let healthy = voters.count { following.contains($0.id) }
+        let needed = voters.count / 2 + 1
+        guard healthy >= needed else {
+            throw UnsafeRemovalError(
+                description:
+                    "without \(member.text) etcd has \(voters.count) members with a vote, of which \(needed) must be "
+                    + "healthy, and \(healthy) was seen to be: bring the others back first"
+            )
+        }
+        (self.member, self.through, votersLeft) = (member, through, voters.count)
+    }
+
+    package func text(isDone: Bool) -> String {
+        let left = votersLeft == 1 ? "1 is left" : "\(votersLeft) are left"
+        return "etcd's member \(member.text) \(isDone ? "is" : "would be") removed through \(through); \(left)"
+    }
+
+    /// kubeadm names a member as its node; k3s and RKE2 add a dash and eight digits. Members may speak to each other over a
+    /// network of their own, so an address alone tells whose a member is, but does not tell that it is nobody's.
+    private static func member(
+        of node: Node,
+        in cluster: Cluster,
+        _ members: [EtcdStatusReport.Member]
+    ) throws(UnsafeRemovalError) -> EtcdStatusReport.Member? {
+        let named = members.filter { $0.isNamed(after: node.name) }
+        let placed = members.filter { member in node.address.map(member.addresses.contains) ?? false }
+        let others = cluster.nodes.filter { $0.name != node.name }
+        let candidates = placed.isEmpty ? named : placed
+        guard let first = candidates.first else { return nil }
+        let isOthers = others.contains { other in
+            first.isNamed(after: other.name) || (placed.isEmpty && other.address.map(first.addresses.contains) ?? false)
+        }
+        if candidates.count == 1, !isOthers { return first }
+        throw UnsafeRemovalError(
+            description: "it is not certain which of etcd's members is \(node.name)'s: "
+                + (Set(named + placed)).map(\.text).sorted().joined(separator: ", ")
+        )
+    }
+}
+
+extension EtcdStatusReport.Member {
+    var text: String { "\(name) (\(id))" }
+
+    fileprivate func isNamed(after node: String) -> Bool {
+        if name == node { return true }
+        guard name.hasPrefix(node + "-") else { return false }
+        let rest = name.dropFirst(node.count + 1)
+        return rest.count == 8 && rest.allSatisfy(\.isHexDigit)
+    }
+}

@@ -1,0 +1,141 @@
+package import ClusterModel
+package import Execution
+package import Support
+import Synchronization
+
+/// Asks etcd itself, over SSH, before one of its members goes.
+package final class EtcdQuorumCheck: QuorumChecker {
+    private static let patience: Duration = .seconds(20)
+    /// How long an answer counts. Several questions come at once: before a node leaves, and before each of its steps.
+    private static let memory: Duration = .seconds(5)
+
+    private struct Cache: Sendable {
+        var answers: [String: (answer: EtcdQueryResult, at: Instant)] = [:]
+        var notes: Set<String> = []
+    }
+
+    private let shell: SSHNodeShell
+    private let targets: [String: NodeSSHTarget]
+    private let possibleMembers: Set<String>
+    private let isWaived: @Sendable (String) -> Bool
+    private let time: any WallClock
+    private let note: @Sendable (String) -> Void
+    private let known = Mutex(Cache())
+
+    /// - Parameters:
+    ///   - members: the nodes that etcd's members run on, or may run on.
+    ///   - possibleMembers: those of them that count only if they have etcd.
+    ///   - isWaived: whether somebody has answered for this node to leave whatever the other members say.
+    ///   - note: hears, once each, of members that could not be asked, and of what a waiver accepts.
+    package init(
+        _ members: [NodeSSHTarget],
+        possibleMembers: Set<String>,
+        over shell: SSHNodeShell,
+        isWaived: @escaping @Sendable (String) -> Bool,
+        time: any WallClock,
+        note: @escaping @Sendable (String) -> Void
+    ) {
+        targets = Dictionary(members.map { ($0.node, $0) }) { first, _ in first }
+        self.possibleMembers = possibleMembers
+        (self.shell, self.isWaived, self.time, self.note) = (shell, isWaived, time, note)
+    }
+
+    package func obstacle(toLeaving nodes: [String], in cluster: Cluster) async throws -> String? {
+        let leaving = targets.filter { nodes.contains($0.key) }
+        guard !leaving.isEmpty else { return nil }
+        let others = try await answers(of: targets.filter { leaving[$0.key] == nil && cluster.node($0.key) != nil })
+        var own: [String: EtcdQueryResult] = [:]
+        if Self.isSilent(others) { own = try await answers(of: leaving) }
+        guard let obstacle = Self.obstacle(toLeaving: own, others) else {
+            for (node, why) in Self.failures(others) { noteOnce("etcd on \(node) could not be asked: \(why)") }
+            return nil
+        }
+        guard let node = leaving.keys.sorted().first(where: isWaived) else { return obstacle }
+        noteOnce("\(node) leaves by its waiver, though \(obstacle)")
+        return nil
+    }
+
+    private func noteOnce(_ text: String) {
+        if known.withLock({ $0.notes.insert(text).inserted }) { note(text) }
+    }
+
+    private func answers(of members: [String: NodeSSHTarget]) async throws -> [String: EtcdQueryResult] {
+        try await withThrowingTaskGroup(of: (String, EtcdQueryResult).self) { group in
+            for (node, target) in members { group.addTask { (node, try await self.answer(of: target)) } }
+            var answers: [String: EtcdQueryResult] = [:]
+            for try await (node, answer) in group {
+                if case .none = answer, possibleMembers.contains(node) { continue }
+                answers[node] = answer
+            }
+            return answers
+        }
+    }
+
+    private func answer(of target: NodeSSHTarget) async throws -> EtcdQueryResult {
+        let now = time.now
+        if let last = known.withLock({ $0.answers[target.node] }), now < last.at + Self.memory { return last.answer }
+        let answer = try await ask(target)
+        known.withLock { $0.answers[target.node] = (answer, now) }
+        return answer
+    }
+
+    private func ask(_ target: NodeSSHTarget) async throws -> EtcdQueryResult {
+        do {
+            return try await EtcdGateway.ask(target, over: shell, timeout: Self.patience)
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            return .failed("\(error)")
+        }
+    }
+}
+
+// MARK: What the answers mean
+
+extension EtcdQuorumCheck {
+    private static func failures(_ answers: [String: EtcdQueryResult]) -> [(node: String, why: String)] {
+        answers.sorted { $0.key < $1.key }.compactMap { node, answer in
+            if case .failed(let why) = answer { (node, why) } else { nil }
+        }
+    }
+
+    /// Whether there may be members, of which none has said how it is.
+    static func isSilent(_ answers: [String: EtcdQueryResult]) -> Bool {
+        let hasReport = answers.values.contains { if case .report = $0 { true } else { false } }
+        return !hasReport && !failures(answers).isEmpty
+    }
+
+    /// What is wrong with the members that stay; nil where all that answered are well, and where etcd runs elsewhere.
+    ///
+    /// - Parameters:
+    ///   - own: what the nodes that leave say; only looked at where the others are silent.
+    ///   - answers: what the others say.
+    static func obstacle(toLeaving own: [String: EtcdQueryResult], _ answers: [String: EtcdQueryResult]) -> String? {
+        let sorted = answers.sorted { $0.key < $1.key }
+        for case (let node, .down(let why)) in sorted { return "etcd does not answer on \(node): \(why)" }
+        if isSilent(answers) {
+            let leaving = own.sorted { $0.key < $1.key }.first { if case .none = $0.value { false } else { true } }
+            guard let node = leaving?.key else { return nil }
+            let reasons = failures(answers).map { "\($0.node): \($0.why)" }.joined(separator: "; ")
+            return
+                "no other member of etcd could be asked whether it is well (\(reasons)); repair that, or plan again with "
+                + "--waive \"control-plane-quorum \(node) until DATE: REASON\""
+        }
+        let reports = sorted.compactMap { node, answer in
+            if case .report(let report) = answer { (node: node, report: report) } else { nil }
+        }
+        guard let first = reports.first else { return nil }
+        for (node, answer) in sorted { if case .none = answer { return "etcd does not answer on \(node)" } }
+        for (node, report) in reports where report.leader.isEmpty { return "etcd on \(node) knows no leader" }
+        for (node, report) in reports where report.leader != first.report.leader {
+            return "etcd on \(node) follows another leader than on \(first.node)"
+        }
+        for (node, report) in reports {
+            if let learner = report.members.first(where: { $0.isLearner }) {
+                return "etcd's member \(learner.name) has no vote yet"
+            }
+            if let alarm = report.alarms.first { return "etcd on \(node) has raised the alarm \(alarm.name)" }
+        }
+        return nil
+    }
+}

@@ -1,0 +1,64 @@
+import Config
+import Foundation
+import SSH
+import Support
+
+/// The lists of servers' keys. Machines whose lists are the same files share them.
+struct HostKeyPolicies {
+    private struct CacheKey: Hashable {
+        let files: [String]
+        let acceptsNew: Bool
+    }
+
+    /// The file that the operator named, in place of those of the ssh configuration.
+    private let named: String?
+    private let acceptsNew: Bool
+    private var policies: [CacheKey: HostKeyPolicy] = [:]
+
+    init(_ settings: SSHSettings, _ flags: SSHAccessFlags) {
+        named = flags.knownHosts ?? (settings.written.contains("knownHosts") ? settings.knownHosts : nil)
+        acceptsNew = flags.acceptNewHostKeys || settings.acceptNewHostKeys
+    }
+
+    /// What the operator named has to be there, and is missed before anything else is begun.
+    func checkNamed() throws {
+        if let named, !acceptsNew, !FileManager.default.fileExists(atPath: named) { throw Self.noKnownHosts(named) }
+    }
+
+    mutating func policy(for host: ResolvedSSHHost) throws -> HostKeyPolicy {
+        let accepts = acceptsNew || (named == nil && host.acceptsNewHostKeys)
+        let request = CacheKey(files: named.map { [$0] } ?? host.knownHostsFiles, acceptsNew: accepts)
+        if let known = policies[request] { return known }
+        let policy = try Self.policy(request)
+        policies[request] = policy
+        return policy
+    }
+
+    private static func policy(_ request: CacheKey) throws -> HostKeyPolicy {
+        let first = request.files.first ?? "/dev/null"
+        if request.acceptsNew {
+            return .acceptNew(try KnownHostsFile(first, others: Array(request.files.dropFirst())))
+        }
+        let present = request.files.filter { FileManager.default.fileExists(atPath: $0) }
+        guard !present.isEmpty else { throw noKnownHosts(first) }
+        var known = KnownHosts(text: "", source: first)
+        for file in present {
+            // A device such as /dev/null is a file that lists nobody.
+            guard
+                let data = tryOrLog({ try FileHandle(forReadingFrom: URL(fileURLWithPath: file)).readToEnd() ?? Data() }
+                )
+            else {
+                throw UserError("\(file): cannot be read: is it a file, and is it yours?")
+            }
+            known.append(String(decoding: data, as: UTF8.self), source: file)
+        }
+        return .strict(known)
+    }
+
+    private static func noKnownHosts(_ file: String) -> UserError {
+        UserError(
+            "\(file): there is no such known_hosts file: make one with ssh-keyscan, and compare the keys, "
+                + "or trust those of today with --accept-new-host-keys"
+        )
+    }
+}

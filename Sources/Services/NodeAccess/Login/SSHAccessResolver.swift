@@ -1,0 +1,198 @@
+package import ClusterModel
+package import Config
+package import Execution
+import Foundation
+import SSH
+import Support
+import Synchronization
+
+/// The ways to some machines: those of `ssh HOST`. The command line and then the site's settings come before the ssh
+/// configuration, as the options of `ssh` do.
+package struct SSHAccessResolver: Sendable {
+    private let settings: Settings
+    private let flags: SSHAccessFlags
+    private let config: SSHConfig
+    private let agentSocket: String?
+    private var hosts: [String: Entry] = [:]
+    /// Why a machine's way cannot be followed; told when the ways are needed.
+    private var failure: SSHConfigError?
+    /// Shared by all copies, so that nobody is asked twice.
+    private let passphrases = PassphraseCache()
+    private let ask: (@Sendable (_ question: String) throws -> String)?
+    private let note: @Sendable (String) -> Void
+
+    private struct Entry: Sendable {
+        let found: ResolvedSSHHost
+        let way: NodeSSHSettings
+        let address: String?
+    }
+
+    /// - Parameters:
+    ///   - ask: asks a person for a passphrase; nil where nobody can be asked.
+    ///   - note: tells a person what is left out of the ssh configuration.
+    /// - Throws: ``Ports/Objection`` for what is wrong with the flags or the settings.
+    package init(
+        _ settings: Settings,
+        _ flags: SSHAccessFlags,
+        ask: (@Sendable (_ question: String) throws -> String)?,
+        note: @escaping @Sendable (String) -> Void
+    ) throws {
+        (self.settings, self.flags, self.ask, self.note) = (settings, flags, ask, note)
+        agentSocket = ProcessInfo.processInfo.environment["SSH_AUTH_SOCK"].flatMap { $0.isEmpty ? nil : $0 }
+        let surroundings = SSHConfigEnvironment.own(home: NSHomeDirectory(), isInNetwork: LocalNetworks.contain)
+        var file = settings.ssh.written.contains("config") ? settings.ssh.config : nil
+        if let named = file, named != "none", !FileManager.default.fileExists(atPath: named) {
+            // Few machines have the usual file, and naming it is no slip.
+            guard named == "\(HomeFolder.path)/.ssh/config" else {
+                throw UserError("\(named): there is no such ssh configuration: correct ssh.config")
+            }
+            file = "none"
+        }
+        do { config = try SSHConfig(file: file, surroundings) } catch { throw UserError("\(error)") }
+        try HostKeyPolicies(settings.ssh, flags).checkNamed()
+        if let key = flags.identity, !FileManager.default.fileExists(atPath: key) {
+            throw UserError("\(key): there is no such private key: correct --identity")
+        }
+        if let wrong = flags.jumps.first(where: { SSHJumpHost($0) == nil }) {
+            throw UserError("--jump \(wrong): is no server: write it as [USER@]HOST[:PORT]", isUsage: true)
+        }
+    }
+
+    /// How a node is reached.
+    ///
+    /// - Parameter address: the one that the cluster knows. It counts where the ssh configuration has no `HostName` for
+    ///   the node's name, and blocks for that address count, too.
+    package mutating func target(_ node: String, labels: Labels = [:], address: String? = nil) -> NodeSSHTarget {
+        let way = settings.way(to: node, labels: labels)
+        if let known = hosts[node], known.way == way, known.address == address { return Self.target(known.found) }
+        do {
+            let found = try config.host(node, options(of: way), at: way.host, address: address)
+            hosts[node] = Entry(found: found, way: way, address: address)
+            return Self.target(found)
+        } catch {
+            failure = failure ?? error
+            return NodeSSHTarget(node: node, ssh: NodeSSHAddress(host: address ?? node, port: 22, user: NSUserName()))
+        }
+    }
+
+    private static func target(_ found: ResolvedSSHHost) -> NodeSSHTarget {
+        NodeSSHTarget(node: found.name, ssh: NodeSSHAddress(host: found.host, port: found.port, user: found.user))
+    }
+
+    /// What stands before the ssh configuration.
+    private func options(of way: NodeSSHSettings) -> [SSHConfigSetting] {
+        var options: [SSHConfigSetting] = []
+        if let user = flags.user ?? way.user { options.append(.user(user)) }
+        if let port = flags.port ?? way.port { options.append(.port(port)) }
+        if let jumps = flags.jumps.isEmpty ? way.jump : flags.jumps { options.append(.jumps(jumps)) }
+        return options
+    }
+
+    /// A node that others are reached through.
+    ///
+    /// - Parameters:
+    ///   - text: `[USER@]NODE[:PORT]`; what it leaves open is as for any node of that name.
+    ///   - key: where it is written, for messages.
+    package mutating func gateway(_ text: String, of key: String = "kubernetes.via") throws -> NodeSSHTarget {
+        guard let named = SSHJumpHost(text) else {
+            throw UserError("\(key) \(text): is no node: write it as [USER@]NODE[:PORT]", isUsage: true)
+        }
+        var target = target(named.host)
+        if let port = named.port { target.ssh.port = port }
+        if let user = named.user { target.ssh.user = user }
+        return target
+    }
+
+    /// What a shell needs to reach the targets that were asked for.
+    package func options() async throws -> SSHNodeShell.Options {
+        if let failure { throw UserError("\(failure)") }
+        let ask = ask.map { ask -> SSHCredentialLoader.PassphrasePrompt in
+            { what in try passphrases.answer(to: what) { try ask(what) } }
+        }
+        var keys = SSHCredentialLoader(settings.ssh, agentSocket: agentSocket, ask: ask)
+        var shelf = HostKeyPolicies(settings.ssh, flags)
+        var options = SSHNodeShell.Options(
+            credentials: [],
+            hostKeys: .strict(KnownHosts(text: "")),
+            timeouts: SSHTimeouts(connect: connectTimeout)
+        )
+        for (node, entry) in hosts.sorted(by: { $0.key < $1.key }) {
+            options.ways[node] = try await way(entry, &keys, &shelf)
+        }
+        return options
+    }
+
+    private var connectTimeout: Duration {
+        if settings.ssh.written.contains("connectTimeout") { return settings.ssh.connectTimeout }
+        return hosts.values.compactMap(\.found.connectTimeout).max() ?? settings.ssh.connectTimeout
+    }
+
+    // MARK: Servers on the way
+
+    private func way(
+        _ entry: Entry,
+        _ keys: inout SSHCredentialLoader,
+        _ shelf: inout HostKeyPolicies
+    ) async throws -> SSHNodeShell.Options.NodeSSHRoute {
+        let found = entry.found
+        let identity = flags.identity ?? entry.way.identity
+        let route: SSHProxyRoute
+        do { route = try config.way(to: found) } catch { throw UserError("\(error)") }
+        var way = SSHNodeShell.Options.NodeSSHRoute(
+            pass: .init(
+                credentials: try await keys.credentials(found, identity: identity),
+                hostKeys: try shelf.policy(for: found)
+            )
+        )
+        way.hostKeyAlias = found.hostKeyAlias
+        way.bindAddress = found.bindAddress
+        if route.jumps.isEmpty { way.proxyCommand = route.command }
+        for notice in found.unsupported + route.jumps.flatMap(\.unsupported)
+        where SSHConfigWarningDeduplicator.isNew(notice) {
+            note("note: \(notice)")
+        }
+        for (index, jump) in route.jumps.enumerated() {
+            var endpoint = SSHEndpoint(host: jump.host, port: jump.port, user: jump.user)
+            endpoint.hostKeyAlias = jump.hostKeyAlias
+            if index == 0 { (endpoint.proxyCommand, endpoint.bindAddress) = (route.command, jump.bindAddress) }
+            let pass = SSHNodeShell.Options.AuthOptions(
+                credentials: try await credentials(jump, identity, &keys),
+                hostKeys: try shelf.policy(for: jump)
+            )
+            way.jumps.append(SSHNodeShell.Options.JumpHostOptions(endpoint: endpoint, pass: pass))
+        }
+        return way
+    }
+
+    /// A key that was named for this command or site opens the servers on the way, too; so do those that the ssh
+    /// configuration names for them.
+    private func credentials(
+        _ jump: ResolvedSSHHost,
+        _ identity: String?,
+        _ keys: inout SSHCredentialLoader
+    ) async throws -> [SSHCredential] {
+        guard let identity else { return try await keys.credentials(jump, identity: nil) }
+        let named = try await keys.credentials(jump, identity: identity)
+        if jump.hasUsualIdentities { return named }
+        return named + (try await keys.credentials(jump, identity: nil).filter { !named.contains($0) })
+    }
+}
+
+/// What was answered to each question, kept in memory as long as the command runs.
+private final class PassphraseCache: Sendable {
+    private let known = Mutex<[String: String]>([:])
+
+    func answer(to question: String, _ ask: () throws -> String) throws -> String {
+        if let known = known.withLock({ $0[question] }) { return known }
+        let answer = try ask()
+        known.withLock { $0[question] = answer }
+        return answer
+    }
+}
+
+/// What a command says about the ssh configuration, each line once however many machines it concerns.
+private enum SSHConfigWarningDeduplicator {
+    private static let told = Mutex<Set<String>>([])
+
+    static func isNew(_ line: String) -> Bool { told.withLock { $0.insert(line).inserted } }
+}

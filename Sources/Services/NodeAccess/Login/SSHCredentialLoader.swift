@@ -1,0 +1,102 @@
+import Config
+import Foundation
+import NIOPosix
+import SSH
+import Support
+
+/// The keys to log in with, in OpenSSH's order: certificates, an agent's keys, files. A file is read once, and its
+/// passphrase asked for once.
+struct SSHCredentialLoader {
+    typealias PassphrasePrompt = (_ question: String) throws -> String
+
+    private let usesAgent: Bool
+    private let agentSocket: String?
+    private let ask: PassphrasePrompt?
+    private var files: [String: SSHCredential?] = [:]
+    private var held: [String: [SSHPublicKey]] = [:]
+
+    /// - Parameters:
+    ///   - agentSocket: the user's agent; nil where there is none.
+    ///   - ask: asks for a passphrase; nil where nobody can be asked.
+    init(_ settings: SSHSettings, agentSocket: String?, ask: PassphrasePrompt?) {
+        usesAgent = settings.agent
+        self.agentSocket = agentSocket
+        self.ask = ask
+    }
+
+    /// - Parameter identity: the only key's file where somebody has named one. An agent that holds that very key spares
+    ///   the file and its passphrase.
+    mutating func credentials(_ host: ResolvedSSHHost, identity: String?) async throws -> [SSHCredential] {
+        let paths = identity.map { [$0] } ?? host.identityFiles
+        var credentials = Self.certificates(host, for: paths)
+        let socket = socket(host)
+        let keys = await keys(of: socket)
+        let isRestricted = identity != nil || host.identitiesOnly
+        if let socket, !keys.isEmpty {
+            let wanted = paths.compactMap { SSHPrivateKey.publicKey(of: $0) }.filter(keys.map(\.subject).contains)
+            if !isRestricted || !wanted.isEmpty {
+                credentials.append(.agent(socket: socket, only: isRestricted ? wanted : nil))
+            }
+        }
+        // A file that is not there is passed over, as one of several often is.
+        let present = paths.filter { FileManager.default.fileExists(atPath: $0) }
+        let isChoice = identity == nil && host.hasUsualIdentities
+        for path in present {
+            if let credential = try await file(path, keys, isNeeded: !isChoice || present.count == 1) {
+                credentials.append(credential)
+            }
+        }
+        if credentials.isEmpty { credentials = [try Self.missing(paths, isNamed: !isChoice)] }
+        return credentials
+    }
+
+    private static func certificates(_ host: ResolvedSSHHost, for paths: [String]) -> [SSHCredential] {
+        let files = host.certificateFiles.isEmpty ? paths.map { $0 + "-cert.pub" } : host.certificateFiles
+        return files.filter { FileManager.default.fileExists(atPath: $0) }.map { .certificateFile(path: $0) }
+    }
+
+    /// Where nobody has named a key, there may be none at all, which is the same for every machine.
+    private static func missing(_ paths: [String], isNamed: Bool) throws -> SSHCredential {
+        if isNamed, let first = paths.first { return .privateKeyFile(path: first, passphrase: nil) }
+        let folder = paths.first.map { URL(filePath: $0).deletingLastPathComponent().path } ?? "~/.ssh"
+        throw UserError(
+            "there is no key to log in with, neither in \(folder) nor an agent's: name one with --identity FILE"
+        )
+    }
+
+    private func socket(_ host: ResolvedSSHHost) -> String? {
+        guard usesAgent else { return nil }
+        return switch host.agent {
+        case .environment: agentSocket
+        case .socket(let path): path
+        case .none: nil
+        }
+    }
+
+    private mutating func keys(of socket: String?) async -> [SSHPublicKey] {
+        guard let socket else { return [] }
+        if let known = held[socket] { return known }
+        let keys = await SSHAgent.keys(socket, on: MultiThreadedEventLoopGroup.singleton)
+        held[socket] = keys
+        return keys
+    }
+
+    /// - Returns: nil for a key that the agent holds. What is wrong with a file is said where it is used.
+    private mutating func file(_ path: String, _ held: [SSHPublicKey], isNeeded: Bool) async throws -> SSHCredential? {
+        if let known = files[path] { return known }
+        files[path] = try await read(path, held, isNeeded: isNeeded)
+        return files[path] ?? nil
+    }
+
+    /// - Parameter isNeeded: worth a question for its passphrase.
+    private func read(_ path: String, _ held: [SSHPublicKey], isNeeded: Bool) async throws -> SSHCredential? {
+        guard let outside = tryOrLog({ try SSHPrivateKey.outside(path) }) else {
+            return .privateKeyFile(path: path, passphrase: nil)
+        }
+        if let publicKey = outside.publicKey, held.contains(publicKey) { return nil }
+        guard outside.isEncrypted, isNeeded, let ask else { return .privateKeyFile(path: path, passphrase: nil) }
+        do { return .privateKey(try await SSHPrivateKey.load(path) { try ask("passphrase of \($0)") }) } catch {
+            throw (error as? SSHError).map { UserError("\($0)") } ?? error
+        }
+    }
+}

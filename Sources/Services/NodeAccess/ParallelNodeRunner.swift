@@ -1,0 +1,77 @@
+package import Execution
+package import NIOCore
+package import Support
+
+/// Machines that something is done on, so many at a time.
+package struct ParallelNodeRunner: Sendable {
+    package var targets: [NodeSSHTarget]
+    package var options: SSHNodeShell.Options
+    /// For the work on one machine.
+    package var timeout: Duration
+    package var time: any WallClock
+    package var group: any EventLoopGroup
+
+    package init(
+        _ targets: [NodeSSHTarget],
+        _ options: SSHNodeShell.Options,
+        timeout: Duration = .seconds(60),
+        time: any WallClock,
+        on group: any EventLoopGroup
+    ) {
+        self.targets = targets
+        self.options = options
+        self.timeout = timeout
+        self.time = time
+        self.group = group
+    }
+
+    /// The same way to one of the machines only.
+    package func only(_ node: String) -> ParallelNodeRunner {
+        var fleet = self
+        fleet.targets = targets.filter { $0.node == node }
+        return fleet
+    }
+
+    /// Does something on every machine, and hands over what came of each, in the machines' order. Where the task is
+    /// cancelled, a `CancellationError` stands for what was to come.
+    ///
+    /// - Parameter tell: hears of each machine as soon as all before it have ended.
+    package func each<Value: Sendable>(
+        tell: @Sendable (PerNodeResult<Value>) -> Void = { _ in },
+        _ work: @escaping @Sendable (SSHNodeShell, NodeSSHTarget) async throws -> Value
+    ) async -> [PerNodeResult<Value>] {
+        let shell = SSHNodeShell(options, time: time, on: group)
+        let outcomes = await withTaskGroup(of: (Int, Result<Value, any Error>).self) { group in
+            var waiting = targets.indices[...]
+            func add() {
+                guard let index = waiting.popFirst() else { return }
+                let target = targets[index]
+                group.addTask {
+                    do {
+                        try Task.checkCancellation()
+                        return (index, .success(try await work(shell, target)))
+                    } catch {
+                        return (index, .failure(error))
+                    }
+                }
+            }
+            for _ in 0..<options.loginsAtOnce { add() }
+            var early: [Int: Result<Value, any Error>] = [:]
+            var outcomes: [PerNodeResult<Value>] = []
+            for await (index, outcome) in group {
+                early[index] = outcome
+                while let next = early.removeValue(forKey: outcomes.count) {
+                    outcomes.append((targets[outcomes.count], next))
+                    tell(outcomes[outcomes.count - 1])
+                }
+                add()
+            }
+            return outcomes
+        }
+        await shell.close()
+        return outcomes
+    }
+}
+
+/// What came of the work on one machine.
+package typealias PerNodeResult<Value> = (target: NodeSSHTarget, outcome: Result<Value, any Error>)

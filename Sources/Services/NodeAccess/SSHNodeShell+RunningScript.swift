@@ -1,0 +1,30 @@
+package import Config
+package import Execution
+import SSH
+
+/// Scripts that outlive the process or the connection that has started them.
+extension SSHNodeShell {
+    /// Looks as ``NodeShell`` says.
+    ///
+    /// - Throws: ``SSHError`` where the machine cannot be asked.
+    package func scriptAtWork(
+        like step: PlaybookStep,
+        on node: NodeSSHTarget,
+        isToEnd: Bool
+    ) async throws -> RunningScript? {
+        let (command, preamble) = RemoteScriptRenderer.invocation(options.become(step, user: node.ssh.user))
+        let text = RemoteScriptRenderer.find(under: NodeScriptLock(node: node.node), isToEnd: isToEnd)
+        let result = try await reconnectingOnce(node) { connection in
+            try await connection.execute(
+                command,
+                purpose: "inspect running step",
+                standardInput: preamble + text,
+                timeout: Self.shortLimit
+            )
+        }
+        if result.exit == .status(RemoteScriptRenderer.noScript) { return nil }
+        guard result.succeeded else { throw SSHError.commandRefused(node.endpoint) }
+        let words = result.standardOutput.text.split(whereSeparator: \.isWhitespace)
+        return RunningScript(process: words.last.flatMap { Int($0) })
+    }
+}

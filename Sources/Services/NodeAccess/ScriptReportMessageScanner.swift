@@ -1,0 +1,69 @@
+import SSH
+import Synchronization
+
+/// Finds the lines of a step's output that begin with `evenkeel-notice: `, and passes each on once, without secrets.
+final class ScriptReportMessageScanner: Sendable {
+    private struct State {
+        /// The beginning of the unfinished line of standard output, and of standard error.
+        var lines: [[UInt8]] = [[], []]
+        var seen: Set<String> = []
+    }
+
+    private static let prefix = Array("evenkeel-notice: ".utf8)
+    /// One step on one node can write this many notices, over all its attempts.
+    static let maxCount = 20
+    /// A notice is cut after this many bytes. The prefix does not count.
+    static let maxLength = 500
+
+    private let mask: SecretMask
+    private let notify: @Sendable (String) -> Void
+    private let state = Mutex(State())
+
+    init(secrets: [String], notify: @escaping @Sendable (String) -> Void) {
+        // A notice is one line, so it can hold only a part of a secret that has several.
+        mask = SecretMask(secrets.flatMap { $0.split(whereSeparator: \.isNewline).map(String.init) })
+        self.notify = notify
+    }
+
+    func append(_ output: SSHOutput) {
+        switch output {
+        case .standardOutput(let bytes): append(bytes, to: 0)
+        case .standardError(let bytes): append(bytes, to: 1)
+        }
+    }
+
+    /// A script has ended, perhaps without a final newline.
+    func endScript() { for stream in 0...1 { append([UInt8(ascii: "\n")], to: stream) } }
+
+    private func append(_ bytes: [UInt8], to stream: Int) {
+        // The extra bytes let the mask recognize a secret that crosses the limit.
+        let capacity = Self.prefix.count + Self.maxLength + mask.longest + 1
+        let notices = state.withLock { state in
+            var notices: [String] = []
+            for (index, piece) in bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+                .enumerated()
+            {
+                if index > 0 {
+                    if let notice = notice(in: state.lines[stream], seen: &state.seen) { notices.append(notice) }
+                    state.lines[stream] = []
+                }
+                let room = capacity - state.lines[stream].count
+                state.lines[stream].append(contentsOf: piece.prefix(room))
+            }
+            return notices
+        }
+        for notice in notices { notify(notice) }
+    }
+
+    private func notice(in line: [UInt8], seen: inout Set<String>) -> String? {
+        guard line.starts(with: Self.prefix), seen.count <= Self.maxCount else { return nil }
+        var end = min(line.count, Self.prefix.count + Self.maxLength)
+        // A cut must not fall between the bytes of one character.
+        while end > Self.prefix.count, end < line.count, line[end] & 0xC0 == 0x80 { end -= 1 }
+        let words = mask.text(of: line, in: Self.prefix.count..<end).unicodeScalars
+            .split { $0.properties.generalCategory == .control }.map { String(Substring($0)) }
+        let text = words.joined(separator: " ") + (end < line.count ? "…" : "")
+        guard !text.allSatisfy(\.isWhitespace), seen.insert(text).inserted else { return nil }
+        return seen.count > Self.maxCount ? "more than \(Self.maxCount) notices: the others are not kept" : text
+    }
+}

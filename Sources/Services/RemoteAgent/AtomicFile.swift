@@ -1,0 +1,23 @@
+import Foundation
+import Support
+
+/// A file that is there whole or not at all, also after a power failure.
+enum AtomicFile {
+    static func write(_ data: Data, to path: String) throws {
+        let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
+        let draft = path + ".part"
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        guard FileManager.default.createFile(atPath: draft, contents: nil),
+            let file = FileHandle(forWritingAtPath: draft)
+        else { throw UserError("\(path): cannot be written: make room there, or name another --state-dir") }
+        try file.write(contentsOf: data)
+        try file.synchronize()
+        try file.close()
+        guard rename(draft, path) == 0 else { throw UserError("\(path): \(String(cString: strerror(errno)))") }
+        // The name is kept by the folder.
+        let descriptor = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        guard descriptor >= 0 else { return }
+        fsync(descriptor)
+        close(descriptor)
+    }
+}

@@ -1,0 +1,30 @@
+import Foundation
+import Support
+
+/// What `evenkeel doctor --output json` finds, counted: its messages are full of names, which stay at the site.
+struct DoctorFindingCounts {
+    /// `2 warnings: unhealthy-pod`, the worst first.
+    let lines: [String]
+
+    private struct DoctorOutput: Decodable { var findings: [Entry] }
+
+    private struct Entry: Decodable, Hashable {
+        var check: String
+        var severity: String
+    }
+
+    init(_ text: String) {
+        guard let diagnosis = tryOrLog({ try JSONDecoder().decode(DoctorOutput.self, from: Data(text.utf8)) }) else {
+            lines = ["the check has failed: run `evenkeel doctor` at the site"]
+            return
+        }
+        var counts: [Entry: Int] = [:]
+        for entry in diagnosis.findings { counts[entry, default: 0] += 1 }
+        var told: Set<Entry> = []
+        lines = diagnosis.findings.filter { told.insert($0).inserted }.map { entry in
+            let count = counts[entry, default: 0]
+            let isPlural = count > 1 && entry.severity != "broken"
+            return "\(count) \(entry.severity)\(isPlural ? "s" : ""): \(entry.check)"
+        }
+    }
+}

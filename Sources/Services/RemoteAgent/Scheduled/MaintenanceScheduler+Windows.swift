@@ -1,0 +1,173 @@
+import ClusterModel
+import Config
+import Execution
+import Rollout
+import Support
+
+/// Every window of every entry gets one outcome.
+extension MaintenanceScheduler {
+    /// The record keeps this many outcomes.
+    private static let maxOutcomes = 60
+
+    /// Whether the entry's window is open, has no outcome yet, and the entry is not paused.
+    func isDue(_ entry: ScheduledMaintenance) -> Bool {
+        openEntries.contains(entry.name) && record.open?[entry.name] != nil && !entry.entry.isPaused
+    }
+
+    /// Entries with nothing but their windows, for a process that has never been able to read the real ones.
+    func entriesOfRecord() -> [ScheduledMaintenance] {
+        (record.windows ?? [:]).sorted { $0.key < $1.key }.compactMap { name, windows in
+            var entry = ScheduledMaintenanceSettings(name: name, playbook: "")
+            entry.windows = windows.compactMap { MaintenanceWindowSettings($0) }
+            return tryOrLog { try ScheduledMaintenance(entry, at: time.now) }
+        }
+    }
+
+    /// Gives an outcome to the windows that have closed, and notes those that have opened.
+    mutating func updateWindows() {
+        let now = time.now
+        for name in (record.windows ?? [:]).keys.sorted() where !entries.contains(where: { $0.name == name }) {
+            endWindow(of: name, .skipped, "its entry was removed or revoked")
+            record.windows?[name] = nil
+            record.accountedUntil?[name] = nil
+            record.served?[name] = nil
+            record.told[name] = nil
+        }
+        (openEntries, nextOpening) = ([], nil)
+        for entry in entries {
+            let closing = entry.schedule.closing(after: now)
+            followEdit(of: entry, closing: closing, at: now)
+            // A window that never closes has its end a day later each day, and so gets an outcome each day.
+            if let open = record.open?[entry.name], open.closing <= now || closing ?? open.closing != open.closing {
+                closeWindow(of: entry.name)
+            }
+            if let next = endMissedWindows(of: entry, at: now) { nextOpening = min(nextOpening ?? next, next) }
+            if let closing {
+                openWindow(of: entry, until: closing, at: now)
+            } else {
+                record.open?[entry.name]?.trouble = "its windows were changed, or the clock was set back"
+                record.open?[entry.name]?.isPaused = true
+            }
+        }
+    }
+
+    /// New windows count from now on. One that is open by the old and by the new settings only gets another end.
+    private mutating func followEdit(of entry: ScheduledMaintenance, closing: Instant?, at now: Instant) {
+        let windows = entry.entry.windows.map(\.text)
+        guard record.windows?[entry.name] != windows else { return }
+        record.windows.set(windows, for: entry.name)
+        record.accountedUntil.set(now, for: entry.name)
+        if let closing, let open = record.open?[entry.name], open.closing > now {
+            record.open?[entry.name]?.closing = closing
+        }
+    }
+
+    private mutating func openWindow(of entry: ScheduledMaintenance, until closing: Instant, at now: Instant) {
+        let name = entry.name
+        if record.open?[name] == nil {
+            if record.done[name] == closing { return }
+            record.open.set(MaintenanceRecord.OpenWindow(closing: closing), for: name)
+            // What still holds is told again in each window that it costs.
+            record.told[name] = nil
+        }
+        openEntries.insert(name)
+        record.open?[name]?.isPaused = entry.entry.isPaused
+        if entry.entry.isPaused { record.open?[name]?.trouble = "its entry has `paused: true`" }
+        if let day = entry.skippedDay(at: now) { endWindow(of: name, .skipped, "\(day) is in `skip`") }
+    }
+
+    /// Windows pass unseen while the service is down, or while another entry's run takes all of their time.
+    ///
+    /// - Returns: when the entry's next window opens.
+    private mutating func endMissedWindows(of entry: ScheduledMaintenance, at now: Instant) -> Instant? {
+        // The clock may have been set back, or forward from 1970.
+        var cursor = max(min(record.accountedUntil?[entry.name] ?? now, now), now + (.zero - ScheduledMaintenance.past))
+        var missed: [(opening: Instant, closing: Instant)] = []
+        var next = entry.schedule.nextOpening(after: cursor)
+        while let opening = next, opening <= now {
+            if let closing = entry.schedule.closing(after: opening), closing <= now, closing != record.done[entry.name]
+            {
+                missed.append((opening, closing))
+            }
+            (cursor, next) = (opening, entry.schedule.nextOpening(after: opening))
+        }
+        record.accountedUntil.set(cursor, for: entry.name)
+        for (opening, closing) in missed.suffix(Self.maxOutcomes) {
+            let isSkipped = entry.entry.isPaused || entry.skippedDay(at: opening) != nil
+            let text = "the window of \(entry.schedule.text(opening)) has passed while the service was down or busy"
+            if !isSkipped { tell(text, of: entry.name, once: "missed \(now)") }
+            let result: MaintenanceWindowOutcome.Result = isSkipped ? .skipped : .failed
+            add(
+                MaintenanceWindowOutcome(maintenance: entry.name, closing: closing, at: now, result: result, text: text)
+            )
+        }
+        return next
+    }
+
+    private mutating func closeWindow(of name: String) {
+        guard let window = record.open?[name] else { return }
+        if window.isWorkDone { return endWindow(ofFinished: name) }
+        let text = window.trouble ?? "the window has closed before the work was done"
+        let tells = !window.isPaused && window.nodesDone.isEmpty && record.told[name] == nil
+        endWindow(of: name, window.isPaused ? .skipped : .failed, text, tells: tells)
+    }
+
+    /// All is done that can be done in this window.
+    mutating func endWindow(ofFinished name: String) {
+        guard let window = record.open?[name] else { return }
+        let done = "\(window.nodesDone.count.counted("node")) done"
+        let obstacles = window.leftOut + window.obstacles
+        if let first = obstacles.first {
+            let more = obstacles.count > 1 ? " (and \(obstacles.count - 1) more)" : ""
+            return endWindow(of: name, .failed, "\(done); \(first)\(more)")
+        }
+        record.open?[name]?.nodesLeft = []
+        if window.nodesDone.isEmpty { return endWindow(of: name, .nothingNeeded, "all nodes are up to date") }
+        endWindow(of: name, .done, done)
+    }
+
+    /// - Parameters:
+    ///   - result: a window in which nodes were done is `partlyDone` in place of `skipped` or `failed`.
+    ///   - tells: the hooks for `blocked` have not heard of the cause yet.
+    ///   - isFinal: the result stands also if nodes were done.
+    mutating func endWindow(
+        of name: String,
+        _ result: MaintenanceWindowOutcome.Result,
+        _ text: String,
+        tells: Bool = false,
+        isFinal: Bool = false
+    ) {
+        guard let window = record.open?.removeValue(forKey: name) else { return }
+        let isPartly = !isFinal && !result.isSuccess && !window.nodesDone.isEmpty
+        record.done[name] = window.closing
+        if tells { tell(text, of: name) }
+        add(
+            MaintenanceWindowOutcome(
+                maintenance: name,
+                closing: window.closing,
+                at: time.now,
+                result: isPartly ? .partlyDone : result,
+                text: text.shortened,
+                nodesDone: window.nodesDone.count,
+                nodesLeft: window.nodesLeft.count
+            )
+        )
+    }
+
+    private mutating func add(_ outcome: MaintenanceWindowOutcome) {
+        let name = outcome.maintenance
+        record.outcomes = Array(((record.outcomes ?? []) + [outcome]).suffix(Self.maxOutcomes))
+        if outcome.result.isSuccess { record.lastSuccess.set(outcome.at, for: name) }
+        let event = HookSettings.Trigger.windowEnded.rawValue
+        let text = "\(name): the window has ended, \(outcome.result.words): \(outcome.text)"
+        post(PendingHookNotification(event: event, at: outcome.at, text: text, maintenance: name, outcome: outcome))
+    }
+}
+
+extension Optional {
+    /// The tables of the record are optional, because older releases did not write them.
+    mutating func set<Value>(_ value: Value, for name: String) where Wrapped == [String: Value] {
+        if self == nil { self = [:] }
+        self?[name] = value
+    }
+}

@@ -1,0 +1,187 @@
+package import ClusterModel
+import Config
+package import Execution
+import Foundation
+import Planning
+import Rollout
+import Support
+
+/// Carries unattended maintenance out by this program's own commands, so that each run is one like any other.
+package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
+    package typealias EntryLoader = @Sendable () async throws -> [ScheduledMaintenance]
+
+    package let program: AgentCommandRunner
+    package let site: any ScheduledMaintenanceContext
+    private let readEntries: EntryLoader
+
+    private static let recordName = "record.json"
+
+    /// - Parameter entries: reads what is to be done, each time anew.
+    package init(_ program: AgentCommandRunner, _ site: any ScheduledMaintenanceContext, entries: @escaping EntryLoader)
+    {
+        (self.program, self.site, readEntries) = (program, site, entries)
+    }
+
+    package var files: ScheduledMaintenanceStateFiles { ScheduledMaintenanceStateFiles(in: program.runs) }
+
+    package func entries() async throws -> [ScheduledMaintenance] { try await readEntries() }
+    package func hooks(for event: String) -> [String] { site.hooks(for: event) }
+    package func deliver(_ notice: PendingHookNotification, to hook: String) async -> Bool {
+        await site.deliver(notice, to: hook)
+    }
+    package func log(_ text: String) { site.log(text) }
+    package var clockShift: Duration { MonotonicWallClock.shift }
+    package var pauseRequest: String? { files.pauseRequest }
+    package func clearPauseRequest() throws { try files.clearPauseRequest() }
+
+    package func noteLook(at now: Instant) {
+        do { try files.noteLook(at: now) } catch { log("the time of this check cannot be written: \(error)") }
+    }
+
+    // MARK: The record
+
+    /// A damaged record is replaced. The run's own record still says who stopped it, and `needed` which nodes are done.
+    package func loadRecord() async throws -> MaintenanceRecord {
+        guard let text = try await site.record(named: Self.recordName) else { return MaintenanceRecord() }
+        do { return try JSONDecoder().decode(MaintenanceRecord.self, from: Data(text.utf8)) } catch {
+            DebugLog.dropped(error)
+            log("\(files.record) is damaged, so the outcomes of earlier windows are lost")
+            return MaintenanceRecord()
+        }
+    }
+
+    package func save(_ record: MaintenanceRecord) async throws {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = .sortedKeys
+        try await site.store(String(decoding: try encoder.encode(record), as: UTF8.self), named: Self.recordName)
+    }
+
+    // MARK: The last run
+
+    package func lastRun() async throws -> RunSummary? {
+        guard let run = try await site.lastRun() else { return nil }
+        var summary = run.summary
+        summary.isOnlyInCluster = !run.isLocal
+        if summary.terms == nil, !summary.isOver, let entry = try await entry(ofOlderRun: run) {
+            summary.terms = RunStartConditions(maintenance: entry.name)
+        }
+        return summary
+    }
+
+    /// An older release has left the plan file of each entry here. A new pod has only the playbook to go by.
+    private func entry(ofOlderRun run: RecordedRun) async throws -> ScheduledMaintenance? {
+        try await entries().first { entry in
+            guard run.isLocal else { return try has(run, playbookOf: entry) }
+            return FileManager.default.contents(atPath: file(of: entry)) == Data(run.plan.utf8)
+        }
+    }
+
+    package func isCurrent(_ summary: RunSummary, for entry: ScheduledMaintenance) async throws -> Bool {
+        guard let run = try await site.lastRun(), run.summary.id == summary.id else { return false }
+        let selector = try LoadedPlan(text: run.plan, named: summary.id).plan.campaign.selector
+        return try has(run, playbookOf: entry)
+            && selector == entry.entry.selector.flatMap { LabelSelector(text: $0) } ?? LabelSelector()
+    }
+
+    /// A plan has made the paths among its inputs absolute.
+    private func has(_ run: RecordedRun, playbookOf entry: ScheduledMaintenance) throws -> Bool {
+        let present = try playbook(of: entry)
+        guard let planned = run.playbook, planned.text == present.text, planned.inputs.count == present.inputs.count
+        else { return false }
+        return present.inputs.allSatisfy { name, value in
+            planned.inputs[name] == value || planned.inputs[name]?.hasSuffix("/\(value)") == true
+        }
+    }
+
+    package func resume(_ summary: RunSummary, of entry: ScheduledMaintenance?, startsWaves: Bool) async throws {
+        var words = ["resume", "--quiet"] + (startsWaves ? [] : ["--start-no-wave"])
+        words += entry.map(Self.terms) ?? ["--maintenance=\(summary.terms?.maintenance ?? "")"]
+        if let run = try await site.lastRun(), !run.isLocal {
+            // People who may write to the cluster choose the playbook of its copy, so only the entry's own may run.
+            guard let entry, let playbook = run.playbook, playbook.text == (try self.playbook(of: entry)).text,
+                try has(run, playbookOf: entry)
+            else {
+                throw UserError(
+                    "\(summary.id) has another playbook than its entry has now: continue it with `evenkeel resume --from-cluster`, "
+                        + "or give it up with `evenkeel abort --from-cluster`"
+                )
+            }
+            words += ["--from-cluster", "--playbook-digest", site.digest(of: playbook)]
+        }
+        try await carryOut(words)
+    }
+
+    /// The cluster's copy of a run without nodes out keeps no new run from beginning.
+    package func discard(_ summary: RunSummary) async throws {
+        guard try await site.lastRun()?.isLocal == true else { return }
+        try await carryOut(["abort", "--quiet", "--maintenance=\(summary.terms?.maintenance ?? "")"])
+    }
+
+    package func run(_ entry: ScheduledMaintenance) async throws {
+        try await carryOut(["run", file(of: entry), "--quiet"] + Self.terms(of: entry))
+    }
+
+    private static func terms(of entry: ScheduledMaintenance) -> [String] {
+        ["--maintenance=\(entry.name)"] + (entry.order.map { ["--order", "\($0)"] } ?? [])
+            + entry.entry.windows.flatMap { ["--window", $0.text] }
+    }
+
+    private func carryOut(_ words: [String]) async throws {
+        if let failure = try await program.run(words + program.options).failure { throw UserError(failure) }
+    }
+
+    // MARK: Planning
+
+    private func file(of entry: ScheduledMaintenance) -> String { "\(files.folder)/\(entry.name).json" }
+
+    private func playbook(of entry: ScheduledMaintenance) throws -> AttachedPlaybook {
+        let source = try PlaybookFile(inSettings: entry.entry.playbook)
+        return AttachedPlaybook(file: source.name, text: source.text, inputs: entry.entry.inputs)
+    }
+
+    package func plan(_ scheduled: ScheduledMaintenance, but served: [String]) async throws -> MaintenancePlanSummary {
+        let (entry, attached) = (scheduled.entry, try playbook(of: scheduled))
+        let asks = try Playbook.load(file: attached.file, text: attached.text).needed != nil
+        if program.isInCluster, !asks {
+            throw UserError("\(entry.playbook) has no `needed`: write one, as a pod may forget which nodes are done")
+        }
+        var words = ["plan", "maintenance", "--playbook", attached.file, "--output", "json"]
+        words += entry.inputs.sorted { $0.key < $1.key }.flatMap { ["--input", "\($0.key)=\($0.value)"] }
+        words += entry.selector.map { ["--selector", $0] } ?? []
+        words += entry.maxOut.map { ["--max-out", "\($0)"] } ?? []
+        words += asks ? ["--only-needed"] : []
+        words += served.flatMap { ["--served", $0] }
+        // This process leaves its own node with the pod that it is: that comes last.
+        let own = program.ownNode.flatMap { served.contains($0) ? nil : $0 }
+        var planned = try await plan(scheduled, words + (own.map { ["--skip", $0] } ?? []))
+        planned.isPart = own != nil
+        if planned.isPart, planned.nodes.isEmpty { planned = try await plan(scheduled, words) }
+        planned.asksNodes = asks
+        return planned
+    }
+
+    /// The key of a plan file that ``Planning/PlanFile`` does not read.
+    private struct PlanFileUpToDateNodes: Decodable {
+        var upToDate: [String]?
+    }
+
+    private func plan(_ entry: ScheduledMaintenance, _ words: [String]) async throws -> MaintenancePlanSummary {
+        let result = try await program.run(words + program.clusterOptions)
+        let data = Data(result.output.utf8)
+        guard let plan = tryOrLog({ try JSONDecoder().decode(PlanFile.self, from: data).plan() }) else {
+            throw UserError(result.failure ?? "the plan cannot be read")
+        }
+        try files.write(result.output, to: file(of: entry))
+        let unknown = plan.findings.filter { $0.rule == .machineUnknown && $0.severity == .obstacle }
+        let texts = plan.obstacles.map { obstacle in
+            let node = obstacle.node.flatMap { obstacle.message.contains($0) ? nil : "\($0): " } ?? ""
+            return "\(node)\(obstacle.message). Fix: \(obstacle.fix)"
+        }
+        var planned = MaintenancePlanSummary(nodes: plan.nodes, obstacles: texts)
+        planned.blockedNodes = Set(plan.obstacles.compactMap(\.node)).sorted()
+        planned.upToDate = try JSONDecoder().decode(PlanFileUpToDateNodes.self, from: data).upToDate ?? []
+        planned.isUnknown = plan.nodes.isEmpty && !unknown.isEmpty
+        if planned.isUnknown { planned.obstacles = Array(texts.prefix(1)) }
+        return planned
+    }
+}

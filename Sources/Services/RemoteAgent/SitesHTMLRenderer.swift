@@ -1,0 +1,95 @@
+package import ClusterModel
+package import Reporting
+
+/// All sites as one HTML file, those first that need a person.
+package struct SitesHTMLRenderer {
+    private let entries: [SiteStatus]
+    private let now: Instant
+    private let page: HTMLPageContext
+
+    package init(_ entries: [SiteStatus], now: Instant, language: ReportLanguage = .en) {
+        (self.entries, self.now, page) = (entries.inOrderOfNeed, now, HTMLPageContext(language))
+    }
+
+    package var text: String {
+        let title = page.say("Sites")
+        let open = entries.filter { !($0.troubles + $0.waiting + $0.notes).isEmpty }
+        return page.document(
+            title: title,
+            heading: "\(title)",
+            header: "<p class=\"soft\">\(page.say("As their reports said until … (UTC).", page.time("\(now)")))</p>",
+            main: """
+                \(tiles)\(page.section("What they need", open.map(needs).joined))\
+                \(page.section("All sites", page.table("All sites", Self.heads, left: Self.heads.count, entries.map(row))))\
+                \(page.section("Last runs", runs))
+                """,
+            footer: "\(page.say("Made by Evenkeel. Availability is that of all workloads over the last 30 days."))"
+        )
+    }
+
+    private var tiles: HTMLMarkup {
+        func tile(_ name: String, _ count: Int, _ note: String, isBad: Bool = true) -> (String, HTMLMarkup, HTMLMarkup)
+        {
+            let style = isBad && count > 0 ? "bad" : ""
+            return (name, "<span class=\"\(style)\">\(count)</span>", "\(page.say(note))")
+        }
+        return page.tiles([
+            tile("Need you", entries.count { !$0.troubles.isEmpty }, "sites with trouble"),
+            tile("Wait", entries.count { !$0.waiting.isEmpty }, "for a person or a time", isBad: false),
+            tile("Silent", entries.count(where: \.isSilent), "for more than two hours"),
+            tile("Sites", entries.count, "with reports", isBad: false),
+        ])
+    }
+
+    private static let heads = [
+        "Site", "State", "Available", "Objectives", "Last run", "Last report", "Release", "Order",
+    ]
+
+    private func row(_ entry: SiteStatus) -> HTMLMarkup {
+        let (word, style) = entry.state
+        return """
+            <th class="l" scope="row" translate="no">\(entry.site)</th><td class="l">\(page.badge(word, style))</td>\
+            <td class="l">\(page.tell(entry.service?.availabilityText ?? "—"))</td>\
+            <td class="l">\(entry.service.map(objectives) ?? "—")</td>\
+            <td class="l">\(page.tell(entry.runs.first?.words ?? "none"))</td><td class="l">\(page.time("\(entry.heard)"))</td>\
+            <td class="l" translate="no">\(entry.release)</td><td class="l">\(entry.serial)</td>
+            """
+    }
+
+    /// Each promise with what came of it.
+    private func objectives(_ service: SiteReport.AvailabilitySummary) -> HTMLMarkup {
+        if service.objectives.isEmpty { return "\(page.say("none"))" }
+        return service.objectives.map { objective -> HTMLMarkup in
+            let (had, target) = (
+                ReportNumberFormatter.percent(objective.availability), ReportNumberFormatter.percent(objective.target)
+            )
+            let text: HTMLMarkup =
+                objective.kept == nil ? "\(page.say("not known"))" : page.say("… of …", "\(had)", "\(target)")
+            return "<span class=\"sub\(objective.kept == false ? " bad" : "")\">\(text)</span>"
+        }.joined
+    }
+
+    private func needs(_ entry: SiteStatus) -> HTMLMarkup {
+        let all =
+            entry.troubles.map { ("Needs you", "bad", $0) } + entry.waiting.map { ("Waits", "warn", $0) }
+            + entry.notes.map { ("Note", "", $0) }
+        let lines = all.map { word, style, text -> HTMLMarkup in
+            "<dt class=\"\(style)\">\(page.say(word))</dt><dd>\(page.tell(text))</dd>"
+        }
+        return "<div class=\"card\"><h3 translate=\"no\">\(entry.site)</h3><dl>\(lines.joined)</dl></div>"
+    }
+
+    private var runs: HTMLMarkup {
+        let rows = entries.flatMap { entry in
+            entry.runs.map { run -> HTMLMarkup in
+                """
+                <th class="l" scope="row" translate="no">\(entry.site)</th><td class="l" translate="no">\(run.run)</td>\
+                <td class="l">\(page.tell(run.words))</td><td class="wrap l">\(page.tell(run.reason ?? ""))</td>
+                """
+            }
+        }
+        return rows.isEmpty
+            ? "<p>\(page.say("None yet."))</p>"
+            : page.table("Last runs", ["Site", "Run", "State", "Reason"], left: 4, rows)
+    }
+}

@@ -1,0 +1,38 @@
+package import ClusterModel
+import Reporting
+
+/// All sites at a glance.
+package struct SitesTableRenderer {
+    private let entries: [SiteStatus]
+    private let now: Instant
+
+    package init(_ entries: [SiteStatus], now: Instant) { (self.entries, self.now) = (entries.inOrderOfNeed, now) }
+
+    package func text(width: Int, color: Bool) -> String {
+        var table = TextTable([
+            .left("SITE", mayShrink: true), .right("HEARD"), .left("RELEASE", isExtra: true),
+            .right("ORDER", isExtra: true),
+            .right("AVAILABLE"), .left("OBJECTIVES"), .left("LAST RUN"), .left("STATE"),
+        ])
+        for entry in entries {
+            table.add([
+                .init(entry.site),
+                .init(
+                    "\(DurationFormatter.text(.seconds(now.since(entry.heard).components.seconds))) ago",
+                    entry.isSilent ? .bad : .plain
+                ),
+                .init(entry.release), .init("\(entry.serial)"), .init(entry.service?.availabilityText ?? "—"),
+                .init(entry.service?.promises ?? "", entry.service?.isKept == false ? .bad : .plain),
+                .init(entry.runs.first?.words ?? "none"),
+                .init(entry.state.word, ["bad": .bad, "good": .good][entry.state.style] ?? .plain),
+            ])
+        }
+        // In full, as each names its fix.
+        let needs = entries.flatMap { entry in
+            entry.troubles.map { "\(entry.site) needs you: \($0)" } + entry.waiting.map { "\(entry.site) waits: \($0)" }
+                + entry.notes.map { "\(entry.site): \($0)" }
+        }
+        return table.render(width: width, color: color)
+            + (needs.isEmpty ? "" : "\n" + needs.map { TerminalText.plain($0) + "\n" }.joined())
+    }
+}

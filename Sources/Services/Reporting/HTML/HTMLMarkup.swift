@@ -1,0 +1,53 @@
+/// HTML text. What is put into it is escaped, unless it is markup itself.
+package struct HTMLMarkup: ExpressibleByStringInterpolation, Sendable {
+    package var text: String
+
+    package init(raw text: String) { self.text = text }
+
+    package init(stringLiteral text: String) { self.text = text }
+
+    package init(stringInterpolation: StringInterpolation) { text = stringInterpolation.text }
+
+    package struct StringInterpolation: StringInterpolationProtocol {
+        fileprivate var text = ""
+
+        package init(literalCapacity: Int, interpolationCount: Int) { text.reserveCapacity(literalCapacity * 2) }
+
+        package mutating func appendLiteral(_ literal: String) { text += literal }
+
+        package mutating func appendInterpolation(_ value: String) { text += HTMLMarkup.escaped(value) }
+
+        package mutating func appendInterpolation(_ value: Int) { text += String(value) }
+
+        package mutating func appendInterpolation(_ markup: HTMLMarkup) { text += markup.text }
+
+        /// A coordinate of a drawing, to a tenth of a unit.
+        package mutating func appendInterpolation(_ value: Double) {
+            let tenths = Int64((value * 10).rounded())
+            text += tenths % 10 == 0 ? "\(tenths / 10)" : "\(Double(tenths) / 10)"
+        }
+    }
+
+    package static func + (left: HTMLMarkup, right: HTMLMarkup) -> HTMLMarkup {
+        HTMLMarkup(raw: left.text + right.text)
+    }
+
+    package static func escaped(_ text: String) -> String {
+        var result = ""
+        for character in TerminalText.plain(text) {
+            switch character {
+            case "&": result += "&amp;"
+            case "<": result += "&lt;"
+            case ">": result += "&gt;"
+            case "\"": result += "&quot;"
+            case "'": result += "&#39;"
+            default: result.append(character)
+            }
+        }
+        return result
+    }
+}
+
+extension Sequence<HTMLMarkup> {
+    package var joined: HTMLMarkup { HTMLMarkup(raw: map(\.text).joined()) }
+}

@@ -1,0 +1,166 @@
+/// The page's tables.
+extension HTMLReportPage {
+    private static let rows = 60
+
+    var objectives: HTMLMarkup {
+        if report.objectives.isEmpty {
+            return "<p class=\"soft\">\(page.say("No objective is set for these workloads."))</p>"
+        }
+        let rows = report.objectives.enumerated().map { index, objective -> HTMLMarkup in
+            let path = "objectives.\(index)"
+            let other = objective.plannedCounts ? objective.withoutPlanned : objective.withPlanned
+            let (word, style) =
+                objective.kept.map { $0 ? ("✓ kept", "good") : ("✗ not kept", "bad") } ?? ("not known", "plain")
+            return """
+                <th scope="row" class="l" translate="no">\(objective.workload)</th><td class="l">\(page.badge(word, style))</td>\
+                <td>\(page.percent(objective.target, at: path + ".target"))\
+                <span class="sub">\(page.say(objective.plannedCounts ? "maintenance counted" : "maintenance excluded"))</span></td>\
+                <td class="wrap">\(page.percent(objective.availability, at: path + ".availability"))\
+                <span class="sub">\(page.say(objective.plannedCounts ? "without maintenance" : "with maintenance")) \
+                \(page.percent(other.availability, at: path + (objective.plannedCounts ? ".withoutPlanned" : ".withPlanned") + ".availability"))\
+                </span></td><td>\(page.seen(objective.coverage, at: path + ".coverage"))</td>\
+                <td>\(bar(objective.counted.spentShare ?? 0)) \
+                \(page.figure(.part(objective.counted.spentShare), at: path + ".counted.spentShare"))</td>\
+                <td>\(page.length(objective.counted.secondsLeft, at: path + ".counted.secondsLeft"))<span class="sub">\
+                \(page.say("Allowed")) \(page.length(objective.counted.secondsAllowed, at: path + ".counted.secondsAllowed"))</span></td>
+                """
+        }
+        let heads = ["Objective", "", "Target", "Availability", "Observed", "Error budget: spent", "Left"]
+        return page.table("Objectives", heads, left: 2, rows)
+    }
+
+    private func bar(_ share: Double) -> HTMLMarkup {
+        """
+        <svg class="bar" viewBox="0 0 100 8" aria-hidden="true"><rect class="track" width="100" height="8" rx="4"/>\
+        <rect class="\(share > 1 ? "over" : "spent")" width="\(min(100, max(0, share * 100)))" height="8" rx="4"/></svg>
+        """
+    }
+
+    /// Downtime by workload, and of the cluster's API.
+    var workloads: HTMLMarkup {
+        let felt = Array(report.workloads.enumerated().filter { $0.element.figures.feltSomething })
+        let unseen = report.workloadsWithoutData
+        let isSeen = unseen < report.workloads.count
+        var notes: [String] = []
+        if felt.isEmpty { notes.append(isSeen ? "No workload was down or below a budget." : "No data of workloads.") }
+        if !felt.isEmpty, felt.count + unseen < report.workloads.count {
+            notes.append("All other workloads stayed healthy, as far as health checks tell.")
+        }
+        let unknown: HTMLMarkup =
+            unseen > 0 && isSeen
+            ? "<p class=\"soft small\">\(page.say("Workloads without data: …", page.name("\(unseen)")))</p>" : ""
+        return """
+            \(felt.isEmpty ? "" : page.table("Downtime by workload", ReportColumns.workloads, Array(felt.prefix(Self.rows)), of: "workloads"))\
+            \(page.longest(felt.count > Self.rows))\(notes.map(page.note).joined)\(unknown)\
+            \(controlPlane)
+            """
+    }
+
+    /// How available the cluster's API was; nothing where nobody looked.
+    private var controlPlane: HTMLMarkup {
+        guard let api = report.controlPlane, api.figures.secondsObserved > 0 else { return "" }
+        let rows = [(offset: 0, element: api)]
+        return page.table("Control plane", ReportColumns.api, rows, of: "controlPlane", isList: false)
+    }
+
+    /// Every outage of the period, the longest first, and why it was.
+    var outages: HTMLMarkup {
+        let all = report.workloads.enumerated().flatMap { place, workload in
+            workload.outages.enumerated().map { ("workloads.\(place).outages.\($0)", workload.workload, $1) }
+        }.sorted { ($1.2.seconds, $0.2.from) < ($0.2.seconds, $1.2.from) }
+        if all.isEmpty { return "" }
+        let rows = all.map { path, workload, outage -> HTMLMarkup in
+            """
+            <th scope="row" class="l" translate="no">\(workload)</th>\
+            <td class="l">\(page.length(outage.seconds, at: path + ".seconds"))</td><td class="l">\(page.time(outage.from))</td>\
+            <td class="l">\(outage.over ? page.time(outage.to) : "\(page.say("still down when last seen"))")</td>\
+            <td class="l wrap"><span class="\(outage.planned ? "soft" : "warn")">\(page.say(outage.planned ? "planned" : "unplanned"))</span>\
+            \(reason(outage))</td>
+            """
+        }
+        let heads = ["Workload", "Lasted", "Began", "Ended", "Why"]
+        return "<h3>\(page.say("All outages"))</h3>\(page.table("All outages", heads, left: 5, rows))"
+    }
+
+    private func reason(_ outage: PeriodReport.Outage) -> HTMLMarkup {
+        if let cause = outage.cause {
+            return ": \(page.say("… moved a pod from …", page.name(cause.run), page.name(cause.node)))"
+        }
+        guard let nodes = outage.nodesNotReady else { return "" }
+        return ": \(page.say("… was not Ready", page.name(nodes.joined(separator: ", "))))"
+    }
+
+    /// The work of the period: runs, and drains by hand.
+    var runs: HTMLMarkup {
+        if report.runs.isEmpty { return "<p>\(page.say("No node was taken out of service."))</p>" }
+        let rows = report.runs.enumerated().map { place, run -> HTMLMarkup in
+            let path = "runs.\(place)"
+            let notReady = [false, true].map { run.nodesNotReady?.summary(inMaintenance: $0).map(page.tell) }
+            let outcome = [run.reason.map(page.tell), run.leftOut.words, run.undone, run.unproven.map(page.tell)]
+            let remarks = (outcome + notReady).compactMap(\.self)
+            return """
+                <th scope="row" class="l">\(page.tell(run.title))<span class="sub" translate="no">\(run.id), \(run.startedBy)</span>\
+                \(remarks.map { "<span class=\"sub\" translate=\"no\">\($0)</span>" as HTMLMarkup }.joined)</th>\
+                <td class="l">\(page.badge(run.stateWord, run.state == .finished ? "good" : run.state == .running ? "plain" : "bad"))</td>\
+                <td class="l">\(page.time(run.startedAt))</td>\
+                <td>\(page.count(run.returned, at: path + ".returned")) / \(page.count(run.nodes, at: path + ".nodes"))</td>\
+                <td>\(page.length(run.seconds, at: path + ".seconds"))</td>\
+                <td>\(page.count(run.evictions, at: path + ".evictions"))</td>
+                """
+        }
+        return page.table("What was done", ["Work", "", "Began", "Nodes", "Took", "Pods moved"], left: 3, rows)
+    }
+
+    var notices: HTMLMarkup {
+        let rows = report.runs.flatMap { run in
+            (run.notices ?? []).map { notice -> HTMLMarkup in
+                """
+                <th scope="row" class="l">\(page.name(notice.step))<span class="sub" translate="no">\(run.id)</span></th>\
+                <td class="l" style="white-space:normal">\(page.name(notice.text))</td>\
+                <td class="l" style="white-space:normal">\(page.name(notice.nodes.joined(separator: ", ")))</td>
+                """
+            }
+        }
+        if rows.isEmpty { return "" }
+        let table = page.table("Notices of steps", ["Step", "Notice", "Nodes"], left: 3, rows)
+        return "<h3>\(page.say("Notices of steps"))</h3>\(table)"
+    }
+
+    var nodes: HTMLMarkup {
+        let moved = report.nodes.enumerated()
+            .filter { $0.element.secondsOutOfService > 0 || $0.element.figures.outages > 0 }
+        if moved.isEmpty { return "" }
+        let (listed, omits) = page.listed(moved) { max($0.element.secondsOutOfService, $0.element.figures.secondsDown) }
+        return
+            "<h3>\(page.say("Nodes"))</h3>\(page.table("Nodes", ReportColumns.nodes, listed, of: "nodes"))\(page.longest(omits))"
+    }
+
+    /// What workloads looked like from outside, beside what their ready pods said.
+    var probes: HTMLMarkup {
+        report.probes.isEmpty
+            ? ""
+            : page.table("Seen from outside", ReportColumns.probes, Array(report.probes.enumerated()), of: "probes")
+    }
+
+    var steps: HTMLMarkup {
+        report.steps.isEmpty
+            ? "" : page.table("Durations by step", ReportColumns.steps, Array(report.steps.enumerated()), of: "steps")
+    }
+}
+
+extension HTMLPageContext {
+    /// All that a table has to list, or only the longest where it would be too long.
+    func listed<Entry>(_ entries: [Entry], by length: (Entry) -> Double) -> (entries: [Entry], omits: Bool) {
+        let (most, longest) = (60, 20)
+        guard entries.count > most else { return (entries, false) }
+        return (Array(entries.sorted { length($0) > length($1) }.prefix(longest)), true)
+    }
+
+    /// Says that a table lists only the longest, where it does.
+    func longest(_ omits: Bool) -> HTMLMarkup {
+        omits ? note("These are the longest. The rest is in this file as JSON.") : ""
+    }
+
+    /// Says that a drawing leaves something out, where it does.
+    func more(_ omits: Bool) -> HTMLMarkup { omits ? note("The rest is in this file as JSON.") : "" }
+}

@@ -1,0 +1,124 @@
+import Availability
+import ClusterModel
+
+extension AvailabilityHistory {
+    /// The times over which a budget's burning is shown; the objective's own window comes last.
+    private static let burnWindows: [Duration] = [.seconds(3600), .seconds(86_400), .seconds(259_200)]
+
+    /// How the promise was kept over its window up to the period's end, or over the whole period where that is longer; nil
+    /// where it does not belong to what the report is about.
+    func objective(
+        _ named: NamedObjective,
+        about focus: ReportScope,
+        in period: Interval
+    ) -> PeriodReport.Objective? {
+        let end = period.end
+        let window = Interval(from: min(period.start, end + (.zero - named.objective.window)), to: end)
+        let matching = knownWorkloads.filter { named.matches($0) && hasSeen($0, in: window) }
+        switch focus {
+        case .everything: break
+        case .workloads(let chosen): if !matching.contains(where: chosen) { return nil }
+        case .node: return nil
+        }
+        let (tally, time) = total(of: matching, in: window)
+        let counted = ErrorBudget(named.objective, tally, over: time)
+        return PeriodReport.Objective(
+            workload: named.name,
+            workloads: matching.map { "\($0.namespace)/\($0.name)" },
+            target: named.objective.availability,
+            windowSeconds: named.objective.window.seconds,
+            from: window.start.description,
+            to: end.description,
+            plannedCounts: named.objective.countsPlanned,
+            availability: named.objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned,
+            counted: PeriodReport.ErrorBudgetUsage(named.objective, tally, over: time),
+            withPlanned: PeriodReport.ErrorBudgetUsage(named.objective.counting(planned: true), tally, over: time),
+            withoutPlanned: PeriodReport.ErrorBudgetUsage(named.objective.counting(planned: false), tally, over: time),
+            secondsUnobserved: tally.unobserved.seconds,
+            coverage: tally.coverage,
+            burnRates: burnRates(named.objective, of: matching, at: end),
+            spending: spending(named.objective, of: matching, in: window),
+            kept: Self.isKept(counted, named.objective, tally)
+        )
+    }
+
+    /// Nil where too little was seen; what is spent is broken, whatever else there was.
+    private static func isKept(
+        _ budget: ErrorBudget,
+        _ objective: AvailabilityObjective,
+        _ tally: AvailabilityTotals
+    ) -> Bool? {
+        let availability = objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned
+        guard let availability else { return nil }
+        if !budget.isKept { return false }
+        // What was seen may fall short, and the time that nobody saw decides.
+        return MonitoringCoverageThreshold.isEnough(tally.coverage) && availability >= objective.availability
+            ? true : nil
+    }
+
+    private func spending(
+        _ objective: AvailabilityObjective,
+        of workloads: [WorkloadID],
+        in window: Interval
+    ) -> [PeriodReport.OutageErrorBudgetCost] {
+        let outages = workloads.flatMap { id in
+            let planned = objective.countsPlanned ? [] : maintenance(of: id)
+            return self.workloads[id]?.unplannedOutages(in: window, maintenance: planned) ?? []
+        }.sorted { ($0.end, $0.start) < ($1.end, $1.start) }
+        var spent = Duration.zero
+        return outages.map { outage in
+            spent += outage.down
+            return PeriodReport.OutageErrorBudgetCost(
+                from: outage.start.description,
+                to: outage.end.description,
+                secondsSpent: spent.seconds
+            )
+        }
+    }
+
+    private func burnRates(
+        _ objective: AvailabilityObjective,
+        of workloads: [WorkloadID],
+        at end: Instant
+    ) -> [PeriodReport.BurnRate] {
+        let windows = Self.burnWindows.filter { $0 < objective.window } + [objective.window]
+        return windows.compactMap { length in
+            let window = Interval(from: end + (.zero - length), to: end)
+            let (tally, time) = total(of: workloads, in: window)
+            guard let share = ErrorBudget(objective, tally, over: time).spentShare else { return nil }
+            return PeriodReport.BurnRate(seconds: length.seconds, rate: share)
+        }
+    }
+
+    /// What the workloads went through in the window while they were there, and how long that was, of all together.
+    private func total(of workloads: [WorkloadID], in window: Interval) -> (tally: AvailabilityTotals, time: Duration) {
+        var (tally, time) = (AvailabilityTotals(), Duration.zero)
+        for id in workloads {
+            tally = tally + self.tally(of: id, in: window)
+            // One without a number of pods is never down, so it has no budget to spend.
+            time += presence(of: id, in: window)?.duration ?? .zero
+        }
+        return (tally, time)
+    }
+}
+
+extension AvailabilityObjective {
+    fileprivate func counting(planned: Bool) -> AvailabilityObjective {
+        var other = self
+        other.countsPlanned = planned
+        return other
+    }
+}
+
+extension PeriodReport.ErrorBudgetUsage {
+    fileprivate init(_ objective: AvailabilityObjective, _ tally: AvailabilityTotals, over time: Duration) {
+        let budget = ErrorBudget(objective, tally, over: time)
+        self.init(
+            availability: objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned,
+            secondsAllowed: budget.allowed.seconds,
+            secondsSpent: budget.spent.seconds,
+            secondsLeft: budget.left.seconds,
+            spentShare: budget.spentShare
+        )
+    }
+}

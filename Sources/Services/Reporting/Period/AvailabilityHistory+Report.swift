@@ -1,0 +1,159 @@
+package import Availability
+package import ClusterModel
+import Foundation
+
+/// A promise of availability for the workloads it matches.
+package struct NamedObjective: Sendable {
+    /// As the settings write it.
+    package var name: String
+    package var objective: AvailabilityObjective
+    package var matches: @Sendable (WorkloadID) -> Bool
+
+    package init(name: String, objective: AvailabilityObjective, matches: @escaping @Sendable (WorkloadID) -> Bool) {
+        self.name = name
+        self.objective = objective
+        self.matches = matches
+    }
+}
+
+/// Whom a report is for.
+package struct ReportCustomerAndContract: Hashable, Sendable {
+    package var customer: String?
+    package var contract: String?
+
+    package init(customer: String? = nil, contract: String? = nil) {
+        self.customer = customer
+        self.contract = contract
+    }
+}
+
+/// What a report is about.
+package enum ReportScope: Sendable {
+    case everything
+    case workloads(@Sendable (WorkloadID) -> Bool)
+    case node(String)
+}
+
+extension AvailabilityHistory {
+    /// Draws up the report, and compares it with the period before where there is one and somebody looked then.
+    package func report(
+        on period: ReportPeriod,
+        after previous: ReportPeriod?,
+        about focus: ReportScope = .everything,
+        objectives: [NamedObjective] = []
+    ) -> PeriodReport {
+        var report = report(on: period, about: focus, objectives: objectives)
+        let before = previous.map { self.report(on: $0, about: focus) }
+        report.before = before.flatMap { before in
+            before.totals.secondsObserved > 0
+                ? PeriodReport.PreviousPeriod(period: before.period, totals: before.totals, changes: before.changes)
+                : nil
+        }
+        return report
+    }
+
+    /// Draws up the report. What lies after `now` belongs to no figure.
+    package func report(
+        on period: ReportPeriod,
+        about focus: ReportScope = .everything,
+        objectives: [NamedObjective] = []
+    ) -> PeriodReport {
+        let window = Interval(
+            from: period.interval.start,
+            to: max(period.interval.start, min(period.interval.end, now))
+        )
+        let tallies = chosenWorkloads(focus, in: window).map { (id: $0, tally: tally(of: $0, in: window)) }
+        let seen = probes(in: window, about: focus)
+        let nodes = chosenNodes(focus).compactMap { node($0, in: window) }
+        let parts = focus.isNode ? nodes.map { tally(ofNode: $0.node, in: window) } : tallies.map(\.tally)
+        return PeriodReport(
+            cluster: cluster,
+            customer: addressee.customer,
+            contract: addressee.contract,
+            period: PeriodReport.Period(period, window),
+            totals: PeriodReport.AvailabilityStatistics(parts.reduce(AvailabilityTotals(), +)),
+            changes: changes(served(nodes, in: window, about: focus)),
+            observation: observation(in: window),
+            missingRuns: missingRuns > 0 ? missingRuns : nil,
+            controlPlane: seen.first(where: \.isControlPlane),
+            objectives: objectives.compactMap { objective($0, about: focus, in: window) },
+            workloads: sorted(tallies.map { workload($0.id, $0.tally, in: window) }),
+            probes: seen.filter { !$0.isControlPlane },
+            nodes: nodes,
+            zones: zones(of: nodes, in: window),
+            runs: runs(in: window, about: focus),
+            steps: steps(in: window, about: focus)
+        )
+    }
+
+    private func chosenWorkloads(_ focus: ReportScope, in window: Interval) -> [WorkloadID] {
+        switch focus {
+        case .everything: knownWorkloads.filter { hasSeen($0, in: window) }
+        case .workloads(let matches): knownWorkloads.filter { matches($0) && hasSeen($0, in: window) }
+        case .node: []
+        }
+    }
+
+    private func chosenNodes(_ focus: ReportScope) -> [String] {
+        switch focus {
+        case .everything: knownNodes
+        case .workloads: []
+        case .node(let name): knownNodes.filter { $0 == name }
+        }
+    }
+
+    private func sorted(_ workloads: [PeriodReport.Workload]) -> [PeriodReport.Workload] {
+        workloads.enumerated().sorted { left, right in
+            (-left.element.figures.secondsDown, -left.element.figures.secondsBelowBudget, left.offset)
+                < (-right.element.figures.secondsDown, -right.element.figures.secondsBelowBudget, right.offset)
+        }.map(\.element)
+    }
+
+    /// A report on workloads lists no nodes, and yet the runs that served them.
+    private func served(
+        _ listed: [PeriodReport.Node],
+        in window: Interval,
+        about focus: ReportScope
+    ) -> [PeriodReport.Node] {
+        if case .workloads = focus { knownNodes.compactMap { node($0, in: window) } } else { listed }
+    }
+
+    private func changes(_ nodes: [PeriodReport.Node]) -> PeriodReport.MaintenanceCounts {
+        let services = nodes.reduce(0) { $0 + $1.services }
+        let failed = nodes.reduce(0) { $0 + $1.failed }
+        return PeriodReport.MaintenanceCounts(
+            services: services,
+            failed: failed,
+            failureRate: services > 0 ? Double(failed) / Double(services) : nil
+        )
+    }
+
+    private func observation(in window: Interval) -> PeriodReport.MonitoringCoverage {
+        let seen = looks.compactMap { $0.intersection(window) }
+        var gaps: [Interval] = []
+        var end = window.start
+        for look in seen {
+            gaps.append(Interval(from: end, to: look.start))
+            end = look.end
+        }
+        gaps.append(Interval(from: end, to: window.end))
+        gaps.removeAll(where: \.isEmpty)
+        return PeriodReport.MonitoringCoverage(
+            secondsObserved: seen.duration.seconds,
+            secondsUnobserved: gaps.duration.seconds,
+            gaps: gaps.map { PeriodReport.MonitoringGap(from: $0.start.description, to: $0.end.description) }
+        )
+    }
+}
+
+extension PeriodReport.Period {
+    init(_ period: ReportPeriod, _ window: Interval) {
+        self.init(
+            name: period.name,
+            from: window.start.description,
+            to: window.end.description,
+            timeZone: period.zone.identifier,
+            seconds: window.duration.seconds
+        )
+    }
+}

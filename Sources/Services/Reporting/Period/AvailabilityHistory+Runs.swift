@@ -1,0 +1,64 @@
+import Availability
+import ClusterModel
+import Rollout
+
+/// What was done in the period.
+extension AvailabilityHistory {
+    func runs(in window: Interval, about focus: ReportScope) -> [PeriodReport.Run] {
+        let owners = PodOwnerResolver(knownWorkloads)
+        return listedRuns(in: window).compactMap { account in
+            let stories = account.stories.filter { focus.includes(node: $0.name) }
+            return focus.isNode && stories.isEmpty ? nil : account.summary(stories, about: focus, owners)
+        }
+    }
+
+    func steps(in window: Interval, about focus: ReportScope) -> [PeriodReport.StepStatistics] {
+        let times = listedRuns(in: window).flatMap {
+            $0.stories.filter { focus.includes(node: $0.name) }.flatMap(\.stepTimes)
+        }
+        .filter { window.holds($0.interval.end) }
+        return Dictionary(grouping: times, by: \.report.name).sorted { $0.key < $1.key }.map(Self.step)
+    }
+
+    private static func step(_ name: String, _ times: [NodeTimeline.StepTiming]) -> PeriodReport.StepStatistics {
+        let lengths = times.map(\.interval.duration).sorted()
+        return PeriodReport.StepStatistics(
+            name: name,
+            count: times.count,
+            failed: times.count { $0.report.outcome == .failed },
+            retries: times.reduce(0) { $0 + max(0, $1.report.attempts - 1) },
+            secondsMean: (OutageMeanTimes.mean(lengths) ?? .zero).seconds,
+            secondsMedian: lengths[(lengths.count - 1) / 2].seconds,
+            secondsLongest: lengths[lengths.count - 1].seconds
+        )
+    }
+}
+
+extension ReportScope {
+    var isNode: Bool { if case .node = self { true } else { false } }
+
+    var isEverything: Bool { if case .everything = self { true } else { false } }
+
+    func includes(node: String) -> Bool { if case .node(let name) = self { name == node } else { true } }
+
+    /// Whether the move of a pod belongs to what the report is about.
+    func includes(_ event: RunEvent, _ owners: PodOwnerResolver) -> Bool {
+        switch self {
+        case .everything: true
+        case .node(let name): event.node == name
+        case .workloads(let matches): event.movedPod.flatMap(owners.owner(of:)).map(matches) ?? false
+        }
+    }
+}
+
+extension RunEvent {
+    /// The pod that was to leave, whether it was let go or not.
+    fileprivate var movedPod: PodID? {
+        switch self {
+        case .evictionAdmitted(_, let pod, _), .deletionAdmitted(_, let pod, _, _),
+            .evictionRefused(_, let pod, _, _, _):
+            pod
+        default: nil
+        }
+    }
+}

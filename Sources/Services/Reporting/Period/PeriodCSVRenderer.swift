@@ -1,0 +1,143 @@
+import ClusterModel
+import Foundation
+
+/// A report as comma-separated values (RFC 4180) for a spreadsheet: a line for each thing that has figures, for each promise,
+/// each outage and each run. Times are those of the report's zone.
+package enum PeriodCSVRenderer {
+    package static func render(_ report: PeriodReport) -> String {
+        var rows: [Row] = []
+        func add(_ scope: String, _ name: String, kind: String = "", zone: String = "", _ row: Row) {
+            rows.append(row.with([("scope", scope), ("name", name), ("kind", kind), ("zone", zone)]))
+        }
+        add("cluster", report.cluster, Row(report.totals))
+        for objective in report.objectives { add("objective", objective.workload, Row(objective)) }
+        for workload in report.workloads {
+            add("workload", workload.workload, kind: workload.kind, Row(workload.figures))
+        }
+        for (_, workload, outage) in report.outages { add("outage", workload, Row(outage)) }
+        for run in report.runs { add("run", run.id, kind: run.purposeTitle, Row(run)) }
+        for zone in report.zones {
+            add("zone", zone.zone, zone: zone.zone, Row(zone.figures, out: zone.secondsOutOfService))
+        }
+        for node in report.nodes {
+            add(
+                "node",
+                node.node,
+                kind: "Node",
+                zone: node.zone ?? "",
+                Row(node.figures, out: node.secondsOutOfService)
+            )
+        }
+        if let api = report.controlPlane { add("control-plane", api.name, kind: api.source, Row(api.figures)) }
+        for probe in report.probes {
+            add("probe", "\(probe.workload) \(probe.name)", kind: probe.source, Row(probe.figures))
+        }
+        return text(rows, report)
+    }
+
+    /// Programs count the columns, so a new one comes last.
+    private static let columns = [
+        "cluster", "from", "to", "scope", "name", "kind", "zone", "seconds_observed", "seconds_unobserved",
+        "seconds_down",
+        "seconds_down_planned", "seconds_down_unplanned", "seconds_below_budget", "outages", "outages_planned",
+        "availability", "availability_without_planned", "mttr", "mtbf", "mttd", "seconds_out_of_service", "coverage",
+        "time_zone", "availability_percent", "downtime", "target_percent", "kept", "error_budget_left", "planned",
+        "state",
+        "nodes_done", "nodes", "reason",
+    ]
+
+    private static func text(_ rows: [Row], _ report: PeriodReport) -> String {
+        let local = LocalTimeFormatter(TimeZone(identifier: report.period.timeZone) ?? .gmt)
+        let common = [
+            "cluster": report.cluster, "from": report.period.from, "to": report.period.to,
+            "time_zone": report.period.timeZone,
+        ]
+        let lines = rows.map { row in
+            columns.map { column -> String in
+                let value = row.cells[column] ?? common[column] ?? ""
+                let isTime = column == "from" || column == "to"
+                return quoted(isTime ? Instant(text: value).map(local.text) ?? value : value)
+            }.joined(separator: ",")
+        }
+        let text = ([columns.joined(separator: ",")] + lines).map { $0 + "\r\n" }.joined()
+        // Excel reads other letters by the machine's old code page, unless a byte order mark says that this is UTF-8.
+        return text.utf8.allSatisfy { $0 < 0x80 } ? text : "\u{FEFF}" + text
+    }
+
+    /// What a line has in each column; empty in the others.
+    private struct Row {
+        var cells: [String: String] = [:]
+
+        func with(_ more: [(String, String)]) -> Row { Row(cells: cells.merging(more) { $1 }) }
+
+        private init(cells: [String: String]) { self.cells = cells }
+
+        private init(_ cells: [String: String?]) { self.cells = cells.compactMapValues(\.self) }
+
+        init(_ figures: PeriodReport.AvailabilityStatistics, out: Double? = nil) {
+            self.init([
+                "seconds_observed": "\(figures.secondsObserved)", "seconds_unobserved": "\(figures.secondsUnobserved)",
+                "seconds_down": "\(figures.secondsDown)", "seconds_down_planned": "\(figures.secondsDownPlanned)",
+                "seconds_down_unplanned": "\(figures.secondsDownUnplanned)",
+                "seconds_below_budget": "\(figures.secondsBelowBudget)", "outages": "\(figures.outages)",
+                "outages_planned": "\(figures.outagesPlanned)", "availability": number(figures.availability),
+                "availability_without_planned": number(figures.availabilityWithoutPlanned),
+                "mttr": number(figures.mttr),
+                "mtbf": number(figures.mtbf), "mttd": number(figures.mttd), "seconds_out_of_service": number(out),
+                "coverage": number(figures.coverage),
+                "availability_percent": figures.isKnown ? percent(figures.availability) : nil,
+                "downtime": clock(figures.secondsDown),
+            ])
+        }
+
+        init(_ objective: PeriodReport.Objective) {
+            self.init([
+                "from": objective.from, "to": objective.to, "seconds_down": "\(objective.counted.secondsSpent)",
+                "availability": number(objective.availability), "coverage": number(objective.coverage),
+                "availability_percent": percent(objective.availability),
+                "downtime": clock(objective.counted.secondsSpent),
+                "target_percent": percent(objective.target), "kept": objective.verdict.word,
+                "error_budget_left": clock(objective.counted.secondsLeft),
+            ])
+        }
+
+        init(_ outage: PeriodReport.Outage) {
+            self.init([
+                "from": outage.from, "to": outage.to, "seconds_down": "\(outage.seconds)",
+                "downtime": clock(outage.seconds),
+                "planned": outage.planned ? "planned" : "unplanned", "state": outage.over ? "over" : "still down",
+                "reason": outage.reason,
+            ])
+        }
+
+        init(_ run: PeriodReport.Run) {
+            self.init([
+                "from": run.startedAt, "to": run.endedAt ?? "", "state": run.stateWord, "nodes_done": "\(run.returned)",
+                "nodes": "\(run.nodesInAll)",
+                "reason": [run.reason, run.undone, run.leftOut.words].compactMap(\.self).joined(separator: "; "),
+            ])
+        }
+    }
+
+    private static func number(_ value: Double?) -> String? { value.map { "\($0)" } }
+
+    /// `99.95`, cut like everywhere.
+    private static func percent(_ share: Double?) -> String? {
+        share.map { String(ReportNumberFormatter.percent($0).dropLast(2)) }
+    }
+
+    /// `26:03:05`, which a spreadsheet adds up.
+    private static func clock(_ seconds: Double) -> String {
+        let whole = Int(abs(seconds).rounded())
+        func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
+        return "\(seconds < 0 ? "-" : "")\(whole / 3600):\(two(whole / 60 % 60)):\(two(whole % 60))"
+    }
+
+    /// In quotes where it must be; a name that a spreadsheet would take for a formula gets an apostrophe.
+    private static func quoted(_ field: String) -> String {
+        let isFormula = field.first.map { "=+@".contains($0) } ?? false
+        let field = isFormula ? "'" + field : field
+        guard field.contains(where: { ",\"\r\n".contains($0) }) else { return field }
+        return "\"" + field.replacing("\"", with: "\"\"") + "\""
+    }
+}

@@ -1,0 +1,106 @@
+/// What the tables of a report say of each workload, node, step and probe, on a terminal and on the page.
+enum ReportColumns {
+    static var workloads: [ReportColumn<PeriodReport.Workload>] {
+        [
+            .name("WORKLOAD", "Workload") { $0.workload }, .word("KIND", "Kind") { $0.kind },
+            .figure("DOWN", "Down", at: "figures.secondsDown", alarm: .bad) { .length($0.figures.secondsDown) },
+            .figure("UNPLANNED", "Unplanned", at: "figures.secondsDownUnplanned") {
+                .length($0.figures.secondsDownUnplanned)
+            },
+            .figure("OUTAGES", "Outages", at: "figures.outages") { .count($0.figures.outages) },
+            .figure("MTTR", "Mean time to repair", at: "figures.mttr", isExtra: true) { .length($0.figures.mttr) },
+            .figure("BELOW BUDGET", "Below budget", at: "figures.secondsBelowBudget", isExtra: true, alarm: .warning) {
+                .length($0.figures.secondsBelowBudget)
+            },
+            .figure("AVAILABLE", "Availability", at: "figures.availability") { .percent($0.figures.availability) },
+            .figure("SEEN", "Observed", at: "figures.coverage") { .seen($0.figures.coverage ?? 0) },
+        ]
+    }
+
+    static var nodes: [ReportColumn<PeriodReport.Node>] {
+        [
+            .name("NODE", "Node") { $0.node }, .word("ZONE", "Zone") { $0.zone ?? "" },
+            .figure("OUT", "Out of service", at: "secondsOutOfService") { .length($0.secondsOutOfService) },
+            .figure("SERVICES", "Maintenances", at: "services") { .count($0.services) },
+            .figure("FAILED", "Failed", at: "failed", alarm: .bad) { .count($0.failed) },
+            .figure("NOT READY", "Not Ready", at: "figures.secondsDown") { .length($0.figures.secondsDown) },
+            .figure("UNPLANNED", "Unplanned", at: "figures.secondsDownUnplanned", isExtra: true) {
+                .length($0.figures.secondsDownUnplanned)
+            },
+        ]
+    }
+
+    /// A node's way out of service and back.
+    static func services(of run: PeriodReport.Run) -> [ReportColumn<PeriodReport.NodeMaintenance>] {
+        [
+            .name("NODE", "Node") { $0.node },
+            .word("STATE", "State", isExtra: false) { run.word(for: $0) },
+            .figure("OUT", "Out of service", at: "outOfService") { .length($0.outOfService) },
+            .figure("DRAIN", "drain", at: "drain", isExtra: true) { .length($0.drain) },
+            .figure("SERVICE", "service", at: "service", isExtra: true) { .length($0.service) },
+            .figure("REBOOT", "reboot", at: "reboot", isExtra: true) { .length($0.reboot) },
+            .figure("VERIFY", "verify", at: "verify", isExtra: true) { .length($0.verify) },
+            .figure("RETURN", "return", at: "return", isExtra: true) { .length($0.return) },
+            .figure("RECOVERY", "recovery", at: "recovery", isExtra: true) { .length($0.recovery) },
+            .figure("PODS", "Pods moved", at: "evictions") { .count($0.evictions) },
+        ]
+    }
+
+    static var steps: [ReportColumn<PeriodReport.StepStatistics>] {
+        [
+            .name("STEP", "Step") { $0.name }, .figure("TIMES", "Times", at: "count") { .count($0.count) },
+            .figure("FAILED", "Failed", at: "failed", alarm: .bad) { .count($0.failed) },
+            .figure("RETRIES", "Retries", at: "retries") { .count($0.retries) },
+            .figure("MEDIAN", "Median", at: "secondsMedian") { .length($0.secondsMedian) },
+            .figure("MEAN", "Mean", at: "secondsMean") { .length($0.secondsMean) },
+            .figure("LONGEST", "Longest", at: "secondsLongest") { .length($0.secondsLongest) },
+        ]
+    }
+
+    /// The cluster's API.
+    static var api: [ReportColumn<PeriodReport.Probe>] { [.name("", "Control plane") { _ in "API" }] + seen }
+
+    /// What everybody sees who looks from outside.
+    private static var seen: [ReportColumn<PeriodReport.Probe>] {
+        [
+            .figure("AVAILABLE", "Availability", at: "figures.availability") { .percent($0.figures.availability) },
+            .figure("SEEN", "Observed", at: "figures.coverage", isExtra: true) { .seen($0.figures.coverage ?? 0) },
+            .figure("DOWN", "Down", at: "figures.secondsDown", alarm: .bad) { .length($0.figures.secondsDown) },
+            .figure("OUTAGES", "Outages", at: "figures.outages") { .count($0.figures.outages) },
+        ]
+    }
+
+    /// Workloads as they looked from outside.
+    static var probes: [ReportColumn<PeriodReport.Probe>] {
+        [.name("PROBED", "Workload") { $0.workload }, probe] + seen + [
+            .figure("AT MOST", "At most", at: "secondsDownAtMost", isExtra: true) { .length($0.secondsDownAtMost) },
+            .figure("BY READY PODS", "By ready pods", at: "secondsDownByReadiness", isExtra: true) {
+                .length($0.secondsDownByReadiness)
+            },
+            .figure("P50", "P50", at: "looks.latency.secondsP50", isExtra: true) {
+                .latency($0.looks?.latency?.secondsP50)
+            },
+            .figure("P99", "P99", at: "looks.latency.secondsP99", isExtra: true) {
+                .latency($0.looks?.latency?.secondsP99)
+            },
+            .figure("FAILED", "Failed checks", at: "looks.failed", isExtra: true) {
+                $0.looks.map { .count($0.failed) } ?? .length(nil)
+            },
+        ]
+    }
+
+    /// The page has room to say how it looks, and how often.
+    private static var probe: ReportColumn<PeriodReport.Probe> {
+        ReportColumn(
+            title: .left("PROBE", mayShrink: true),
+            cell: { .init($0.name, .dim) },
+            heading: "Probe",
+            markup: { probe, page, path in
+                """
+                <td class="l wrap">\(page.name(probe.name))<span class="sub">\(page.name(probe.source)), \
+                \(page.length(probe.secondsInterval, at: path + ".secondsInterval"))</span></td>
+                """
+            }
+        )
+    }
+}

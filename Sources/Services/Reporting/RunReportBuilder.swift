@@ -1,0 +1,42 @@
+package import Availability
+package import ClusterModel
+package import Foundation
+import Rollout
+
+/// A run as its record and a watcher beside it tell it: a period like any other, and for programs a report of its own.
+package struct RunReportBuilder: Sendable {
+    private let entry: AvailabilityHistory.RunEntry
+    private let watch: RecordedClusterHealth
+    private let probes: [ProbeRecord]
+    private let now: Instant
+
+    package init(
+        _ entry: AvailabilityHistory.RunEntry,
+        watch: RecordedClusterHealth = RecordedClusterHealth(),
+        probes: [ProbeRecord] = [],
+        now: Instant
+    ) {
+        (self.entry, self.watch, self.probes, self.now) = (entry, watch, probes, now)
+    }
+
+    /// What `evenkeel report --output json` prints of a run.
+    package var facts: SingleRunReport {
+        SingleRunReport(
+            run: entry.run,
+            plan: entry.plan,
+            events: entry.events,
+            samples: entry.samples,
+            watch: watch,
+            probes: probes,
+            now: now,
+            isAtWork: entry.isAtWork
+        )
+    }
+
+    /// - Parameter zone: in which its times are shown.
+    package func period(in zone: TimeZone) -> PeriodReport {
+        AvailabilityHistory(cluster: entry.run.cluster, watch: watch, probes: probes, runs: [entry], now: now)
+            .showing(onlyRun: entry.run.id)
+            .report(on: ReportPeriod(entry.interval(now: now), name: entry.run.id, zone: zone))
+    }
+}

@@ -1,0 +1,108 @@
+package import Availability
+package import ClusterModel
+package import Planning
+package import Rollout
+
+extension SingleRunReport {
+    /// Draws up a run's report from what its journal holds.
+    ///
+    /// What has not ended counts up to `now` while the run goes on, and up to the run's end afterwards.
+    ///
+    /// - Parameters:
+    ///   - watch: What a watcher saw in that time.
+    ///   - isAtWork: false where no process goes on with it: nobody has looked since its last entry.
+    package init(
+        run: RunRecord,
+        plan: Plan,
+        events: [RecordedEvent],
+        samples: [RunHealthSample],
+        watch: RecordedClusterHealth = RecordedClusterHealth(),
+        probes: [ProbeRecord] = [],
+        now: Instant,
+        isAtWork: Bool = true
+    ) {
+        var entry = AvailabilityHistory.RunEntry(run: run, plan: plan, events: events, samples: samples)
+        entry.isAtWork = isAtWork
+        let ledger = AvailabilityHistory(cluster: run.cluster, watch: watch, runs: [entry], now: now)
+        let (window, stories) = (ledger.runs[0].window, ledger.runs[0].stories)
+        let time = window.interval
+        self.run = Run(run, window)
+        nodes = stories.map(\.summary)
+        let maintenance = stories.flatMap { $0.absences.map(\.interval) }.compactMap {
+            $0.intersection(window.interval)
+        }.union
+        self.probes = probes.sorted { $0.id < $1.id }.map { record in
+            let ready = ledger.workloads.first { "\($0.key.namespace)/\($0.key.name)" == record.id.workload }
+                .map { AvailabilityTotals(own: $0.value, window: time, maintenance: maintenance) }
+            return PeriodReport.Probe(record, in: time, maintenance: maintenance, ready: ready)
+        }
+        workloads = ledger.workloads(in: time)
+        let firstCordon = events.first { if case .cordoned = $0.event { true } else { false } }?.at
+        before = ledger.trouble(since: firstCordon ?? time.end, in: time)
+        leftOut = SkippedNodeEntry.all(of: plan, events)
+        nodesNotReady = ledger.runs[0].nodesNotReady(about: .everything) ?? []
+        nodesUnproven = stories.unprovenNodes ?? []
+        notices = ScriptReportMessage.all(in: events)
+        evictions = Self.evictions(events)
+        refusals = events.count { if case .evictionRefused = $0.event { true } else { false } }
+        mttr = OutageMeanTimes.toRepair(ledger.outages(in: time))?.seconds
+        movesPerPod = window.state == .finished ? Self.movesPerPod(plan, evictions) : nil
+        nodeMeanTimeOut = OutageMeanTimes.mean(stories.filter(\.wasOut).map(\.outOfService))?.seconds
+        rebalance = events.lazy.compactMap { if case .rebalanced(let sum) = $0.event { sum } else { nil } }.first
+        totals = Totals(
+            nodes: nodes.count,
+            returned: nodes.count { $0.state == .returned || $0.state == .recovered },
+            failed: nodes.count { $0.state == .failed },
+            waves: Self.wavesFinished(events),
+            evictions: evictions,
+            secondsBelowBudget: Self.sum(workloads, \.secondsBelowBudget),
+            secondsDown: Self.sum(workloads, \.secondsDown),
+            duration: window.interval.duration.seconds
+        )
+    }
+
+    /// Pods, not calls: a resumed run may ask a second time for one that is leaving already.
+    static func evictions(_ events: [RecordedEvent]) -> Int {
+        var uids: Set<String> = []
+        for entry in events {
+            switch entry.event {
+            case .evictionAdmitted(_, _, let uid), .deletionAdmitted(_, _, let uid, _): uids.insert(uid)
+            default: break
+            }
+        }
+        return uids.count
+    }
+
+    static func movesPerPod(_ plan: Plan, _ evictions: Int) -> Double? {
+        let pods = Set(plan.waves.flatMap { $0.moves.map(\.pod) }).count
+        return pods > 0 ? Double(evictions) / Double(pods) : nil
+    }
+
+    private static func wavesFinished(_ events: [RecordedEvent]) -> Int {
+        var waves: Set<Int> = []
+        for entry in events {
+            if case .waveFinished(let wave) = entry.event { waves.insert(wave) }
+        }
+        return waves.count
+    }
+
+    /// In whole milliseconds, so that no rounding adds up.
+    private static func sum(_ workloads: [Workload], _ seconds: KeyPath<Workload, Double>) -> Double {
+        let milliseconds = workloads.reduce(0.0) { $0 + ($1[keyPath: seconds] * 1000).rounded() }
+        return milliseconds / 1000
+    }
+}
+
+extension SingleRunReport.Run {
+    fileprivate init(_ run: RunRecord, _ window: RunTimeSpan) {
+        self.init(
+            id: run.id,
+            cluster: run.cluster,
+            startedAt: run.startedAt.description,
+            startedBy: run.startedBy,
+            endedAt: window.endedAt?.description,
+            state: window.state,
+            reason: window.reason
+        )
+    }
+}

@@ -1,0 +1,19 @@
+/// What the playbook does to the machines shows in the practice cluster: a kubelet of another version reports itself.
+package struct DemoKubeletVersionReporter: Sendable {
+    private let server: FakeAPIServer
+    private let folder: DemoFolder
+
+    package init(server: FakeAPIServer, folder: DemoFolder) { (self.server, self.folder) = (server, folder) }
+
+    /// Goes on until it is cancelled.
+    package func live() async throws {
+        var shown: [String: String] = [:]
+        while true {
+            try await ContinuousClock().sleep(for: .milliseconds(200))
+            for (node, version) in folder.installedVersions() where shown[node] != version {
+                shown[node] = version
+                await server.withCluster { $0.setKubeletVersion(node: node, version: version) }
+            }
+        }
+    }
+}

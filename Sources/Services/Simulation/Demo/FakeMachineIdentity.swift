@@ -1,0 +1,75 @@
+import Foundation
+
+/// What tells a practice machine from all others: the ids that Linux has in `/etc/machine-id` and
+/// `/proc/sys/kernel/random/boot_id`.
+///
+/// They follow from its address alone. So a practice cluster and an sshd that stands for its machines say the same, and
+/// need not know of each other.
+package struct FakeMachineIdentity: Hashable, Sendable {
+    package let machineID: String
+    package let bootID: String
+
+    package init(address: String) {
+        // FNV-1a, which is the same in each process.
+        let seed = address.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+        var random = FakeClusterRandomGenerator(seed: seed)
+        machineID = random.uuid().filter { $0 != "-" }
+        bootID = random.uuid()
+    }
+
+    /// Writes what an sshd needs to answer as another machine at each address.
+    ///
+    /// - Parameter folder: has to stay as long as the sshd serves, and whoever logs in has to be able to read it.
+    /// - Returns: the command that the sshd has to force on all sessions, for `ForceCommand`.
+    package static func forcedCommand(for addresses: [String], in folder: String) throws -> String {
+        let files = FileManager.default
+        for address in addresses {
+            let own = "\(folder)/identities/\(address)"
+            let identity = FakeMachineIdentity(address: address)
+            try files.createDirectory(atPath: own, withIntermediateDirectories: true)
+            try Data("\(identity.machineID)\n".utf8).write(to: URL(fileURLWithPath: own + "/machine-id"))
+            try Data("\(identity.bootID)\n".utf8).write(to: URL(fileURLWithPath: own + "/boot_id"))
+        }
+        let script = "\(folder)/identities/session"
+        try Data(session(in: folder).utf8).write(to: URL(fileURLWithPath: script))
+        try files.setAttributes([.posixPermissions: 0o755], ofItemAtPath: script)
+        return script
+    }
+
+    /// All machines share the files of this one; a command that names one of the two gets that of the dialled address.
+    private static func session(in folder: String) -> String {
+        #"""
+        #!/bin/sh
+        # Runs the SSH client's command as the simulated machine whose address the client connected to.
+        words=$SSH_CONNECTION
+        own="\#(folder)/identities/$(set -f; set -- $words; echo "$3")"
+
+        put() {
+            rest=$command command=
+            while [ "${rest#*"$1"}" != "$rest" ]; do
+                command=$command${rest%%"$1"*}$2
+                rest=${rest#*"$1"}
+            done
+            command=$command$rest
+        }
+
+        # Over SSH, bash reads .bashrc only if SHLVL shows that it is the outermost shell.
+        unset SHLVL
+        case ${SSH_ORIGINAL_COMMAND-} in
+        '') exec "$SHELL" -l ;;
+        internal-sftp)
+            for server in /usr/lib/openssh /usr/libexec/openssh /usr/lib/ssh /usr/libexec; do
+                [ ! -x "$server/sftp-server" ] || exec "$server/sftp-server"
+            done
+            echo "there is no sftp-server here" >&2
+            exit 127
+            ;;
+        esac
+        command=$SSH_ORIGINAL_COMMAND
+        put /proc/sys/kernel/random/boot_id "$own/boot_id"
+        put /etc/machine-id "$own/machine-id"
+        exec "$SHELL" -c "$command"
+
+        """#
+    }
+}

@@ -1,0 +1,48 @@
+package import ClusterModel
+import Execution
+package import Planning
+import Support
+
+extension PlanSimulator {
+    /// - Throws: ``Ports/Objection`` where the plan was made for another cluster; a run refuses it as well.
+    package static func check(_ plan: Plan, on cluster: Cluster) throws {
+        let missing = plan.nodes.filter { cluster.node($0) == nil }
+        guard let first = missing.first else { return try plan.requireOwnNodes(in: cluster) }
+        let more = missing.count == 1 ? "" : " and \(missing.count - 1) more"
+        throw UserError(
+            "\(first)\(more): in the plan, but not in this cluster: rehearse it on the cluster that it was made for"
+        )
+    }
+
+    /// Plays the nights, and what belongs to a report on them.
+    ///
+    /// - Parameters:
+    ///   - window: seconds; nil for as long as it takes.
+    ///   - isQuick: no node fails by itself, and nothing is tried that might help.
+    package func played(
+        nights count: Int,
+        within window: Double?,
+        isQuick: Bool
+    ) async -> (nights: [SimulatedRun], report: SimulationReport) {
+        progress.begin("simulating runs", of: count)
+        let played = await nights(count)
+        var part: WavesFittingMaintenanceWindow?
+        if let window, Self.isShort(window, for: played) {
+            part = await self.part(within: window, nights: min(count, 50))
+        }
+        if isQuick { return (played, SimulationReport(self, played, window: window, part: part)) }
+        let report = SimulationReport(
+            self,
+            played,
+            window: window,
+            part: part,
+            deaths: await deaths(most: Self.cases(nodes: cluster.nodes.count)),
+            badUpdate: await badUpdate(nights: min(count, 20)),
+            remedies: await remedies(nights: min(count, 50))
+        )
+        return (played, report)
+    }
+
+    /// How many cases of failing nodes are played: a big cluster's nights take longer.
+    private static func cases(nodes: Int) -> Int { min(max(4_000 / max(nodes, 1), 50), 400) }
+}

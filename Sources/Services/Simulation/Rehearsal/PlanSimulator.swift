@@ -1,0 +1,237 @@
+package import ClusterModel
+import Execution
+package import Planning
+package import Rollout
+
+/// A plan, played again and again on a copy of the cluster by the production code, in virtual time.
+package struct PlanSimulator: Sendable {
+    package let plan: Plan
+    package let cluster: Cluster
+    package internal(set) var conditions: SimulationParameters
+    package let pace: NextWaveStartPolicy
+    private let drainAhead: CountOrPercent?
+    package let seed: UInt64
+    private let ground: SimulationInput
+    private let expected: ExpectedDurations
+    private let proofs: WaveValidationCache
+    package let progress: SimulationProgress
+
+    /// - Parameters:
+    ///   - drainAhead: how many more nodes may be drained while others are serviced; nil for none.
+    ///   - opinion: who judges the waves; by default the judge of a real run.
+    package init(
+        _ plan: Plan,
+        on cluster: Cluster,
+        _ conditions: SimulationParameters,
+        pace: NextWaveStartPolicy,
+        drainAhead: CountOrPercent? = nil,
+        seed: UInt64,
+        progress: SimulationProgress = SimulationProgress(),
+        judgedBy opinion: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
+    ) {
+        let plan = plan.withLastingWaivers
+        // Whoever takes a node's place gets its labels and taints before the first pod leaves.
+        let cluster = plan.campaign.foreseen(in: cluster)
+        (self.plan, self.cluster, self.conditions, self.seed) = (plan, cluster, conditions, seed)
+        (self.pace, self.drainAhead, self.progress) = (pace, drainAhead, progress)
+        ground = SimulationInput(cluster.withoutEndingPods.withoutStillPods)
+        expected = ExpectedDurations(conditions.times)
+        proofs = WaveValidationCache(plan, on: cluster, by: opinion)
+    }
+
+    /// The nights from 1 to `count`, side by side.
+    ///
+    /// - Parameter lastWave: where each run ends; nil for the whole plan.
+    package func nights(_ count: Int, until lastWave: Int? = nil) async -> [SimulatedRun] {
+        await withTaskGroup(of: SimulatedRun.self) { group in
+            for number in 1...max(count, 1) { group.addTask { night(number, until: lastWave).night } }
+            return await group.reduce(into: []) { $0.append($1) }.sorted { $0.number < $1.number }
+        }
+    }
+
+    /// One night, always the same for the same seed and number, with all that its run wrote.
+    package func night(
+        _ number: Int,
+        until lastWave: Int? = nil
+    ) -> (night: SimulatedRun, record: SimulatedRunBackend.JournalContents) {
+        let luck = KeyedRandom(seed: seed &+ UInt64(number) &* 0x1_0000_0001)
+        return play(SimulationScenario(ground, conditions, luck), number, until: lastWave)
+    }
+
+    private func play(
+        _ times: SimulationScenario,
+        _ number: Int,
+        until lastWave: Int? = nil
+    ) -> (night: SimulatedRun, record: SimulatedRunBackend.JournalContents) {
+        defer { progress.advance() }
+        let played = SimulatedRunBackend.play(
+            plan,
+            pace: pace,
+            drainAhead: drainAhead,
+            expecting: expected,
+            until: lastWave,
+            sharing: proofs,
+            on: SimulatedCluster(ground, times)
+        )
+        let isDoneForNow = played.record.events.contains {
+            if case .halted(_, .lastWave) = $0.event { true } else { false }
+        }
+        return (SimulatedRun(number, played.fleet, played.end, isDoneForNow: isDoneForNow), played.record)
+    }
+}
+
+// MARK: If a node dies
+
+/// What happens if one more node fails during the run.
+package struct NodeFailureAnalysis: Sendable {
+    /// A workload that goes down although nothing of it was to stand still.
+    package struct CausedOutage: Hashable, Sendable, Encodable {
+        package var workload: String
+        /// The node that failed, and the one that had left last by then.
+        package var node: String
+        package var after: String
+        package var seconds: Double
+    }
+
+    /// Each is one node that fails at one stage of the run.
+    package var cases = 0
+    package var possible = 0
+    /// Cases after which the run waits for a person.
+    package var halted = 0
+    /// The worst case of each workload, the worst first.
+    package var harms: [CausedOutage] = []
+    /// Cases in which any workload was harmed.
+    package var harmful = 0
+}
+
+extension PlanSimulator {
+    /// Lets every node fail at every stage of a night in which nothing else goes wrong; if that makes more than `most` cases,
+    /// an even choice of them.
+    package func deaths(most: Int) async -> NodeFailureAnalysis {
+        let calm = SimulationScenario(
+            ground,
+            SimulationParameters(times: conditions.times, rates: .none),
+            KeyedRandom(seed: seed)
+        )
+        let (usual, record) = play(calm, 0)
+        let stages: [(node: String, at: Double)] = record.events.compactMap { entry in
+            guard case .cordoned(let node) = entry.event else { return nil }
+            return (node, entry.at.since(SimulatedCluster.start) / .seconds(1) + 1)
+        }
+        let nodes = cluster.nodes.indices.filter { cluster.nodes[$0].ready }
+        let all = stages.flatMap { stage in nodes.map { (stage: stage, node: $0) } }
+        let step = max(1, (all.count + most - 1) / max(most, 1))
+        let chosen = stride(from: 0, to: all.count, by: step).map { all[$0] }
+        progress.begin("letting nodes fail one by one", of: chosen.count)
+        let usuallyDown = Set(usual.outages.map(\.workload))
+        let nights = await withTaskGroup(of: (Int, SimulatedRun).self) { group in
+            for (index, entry) in chosen.enumerated() {
+                group.addTask {
+                    var times = calm
+                    times.deaths = [entry.node: entry.stage.at]
+                    return (index, play(times, 0).night)
+                }
+            }
+            return await group.reduce(into: [Int: SimulatedRun]()) { $0[$1.0] = $1.1 }
+        }
+        var sweep = NodeFailureAnalysis(cases: chosen.count, possible: all.count)
+        var worst: [String: NodeFailureAnalysis.CausedOutage] = [:]
+        for (index, entry) in chosen.enumerated() {
+            guard let night = nights[index] else { continue }
+            if night.end != .done { sweep.halted += 1 }
+            let name = cluster.nodes[entry.node].name
+            // A workload of one pod is down wherever it stands.
+            let harmed = night.outages.filter { !usuallyDown.contains($0.workload) && !isSingle($0.workload) }
+            if !harmed.isEmpty { sweep.harmful += 1 }
+            for outage in harmed where outage.seconds > worst[outage.workload]?.seconds ?? 0 {
+                worst[outage.workload] = NodeFailureAnalysis.CausedOutage(
+                    workload: outage.workload,
+                    node: name,
+                    after: entry.stage.node,
+                    seconds: outage.seconds
+                )
+            }
+        }
+        sweep.harms = worst.values.sorted { ($0.seconds, $1.workload) > ($1.seconds, $0.workload) }
+        return sweep
+    }
+
+    private func isSingle(_ workload: String) -> Bool {
+        ground.names.firstIndex(of: workload).map { ground.replicas[$0] == 1 } ?? false
+    }
+}
+
+// MARK: What would help
+
+/// The same nights with something changed.
+package struct SimulatedPlanImprovement: Sendable {
+    package var change: String
+    package var nights: [SimulatedRun]
+}
+
+extension PlanSimulator {
+    /// Plans again with one node more, and with one more node out at the same time.
+    package func remedies(nights count: Int) async -> [SimulatedPlanImprovement] {
+        progress.begin("trying what would help", of: 2 * count)
+        var remedies: [SimulatedPlanImprovement] = []
+        if var spare = cluster.nodes.last(where: { !cluster.controlPlane.contains($0.name) && $0.ready }) {
+            spare.name += "-more"
+            var larger = cluster
+            larger.apply(.node(spare))
+            var campaign = plan.campaign
+            campaign.skippedNodes.append(spare.name)
+            if let other = replanned(on: larger, plan.policy, campaign) {
+                remedies.append(
+                    SimulatedPlanImprovement(
+                        change: "one more node like \(spare.name.dropLast(5))",
+                        nights: await other.nights(count)
+                    )
+                )
+            }
+        }
+        var policy = plan.policy
+        let limit = policy.nodesOut(of: cluster.nodes.count) + 1
+        policy.maxOut = .count(limit)
+        if let other = replanned(on: cluster, policy, plan.campaign) {
+            remedies.append(SimulatedPlanImprovement(change: "--max-out \(limit)", nights: await other.nights(count)))
+        }
+        return remedies
+    }
+
+    /// Nil where not as many nodes can be planned.
+    private func replanned(on cluster: Cluster, _ policy: MaintenancePolicy, _ campaign: PlanRequest) -> PlanSimulator?
+    {
+        let planner = Planner(
+            cluster: cluster,
+            policy: policy,
+            campaign: campaign,
+            playbook: plan.playbook,
+            createdAt: plan.createdAt,
+            estimates: conditions.times
+        )
+        let other = planner.plan()
+        guard other.nodes.count >= plan.nodes.count else { return nil }
+        return PlanSimulator(
+            other,
+            on: cluster,
+            conditions,
+            pace: pace,
+            drainAhead: drainAhead,
+            seed: seed,
+            progress: progress
+        )
+    }
+}
+
+extension Plan {
+    /// What is waived when the plan is made is so through every night, which has a date of its own.
+    fileprivate var withLastingWaivers: Plan {
+        var plan = self
+        plan.policy.waivers = policy.waivers.filter { createdAt < $0.expires }.map { waiver in
+            var waiver = waiver
+            waiver.expires = SimulatedCluster.start + .seconds(1_000_000_000)
+            return waiver
+        }
+        return plan
+    }
+}

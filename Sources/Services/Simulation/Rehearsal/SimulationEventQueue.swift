@@ -1,0 +1,81 @@
+package import ClusterModel
+import HeapModule
+
+/// The time in a simulated cluster, and what is due.
+struct SimulationEventQueue: Sendable {
+    fileprivate struct Entry: Comparable, Sendable {
+        var at: Instant
+        var order: Int
+        var event: SimulatedCluster.Event
+
+        static func < (left: Entry, right: Entry) -> Bool { (left.at, left.order) < (right.at, right.order) }
+        static func == (left: Entry, right: Entry) -> Bool { left.order == right.order }
+    }
+
+    fileprivate(set) var now = SimulatedCluster.start
+    fileprivate var events = Heap<Entry>()
+    private var order = 0
+
+    mutating func schedule(_ event: SimulatedCluster.Event, at instant: Instant) {
+        order += 1
+        events.insert(Entry(at: instant, order: order, event: event))
+    }
+}
+
+extension SimulatedCluster {
+    package enum Event: Sendable {
+        case gone(pod: Int)
+        case ready(pod: Int, visit: Int)
+        /// A machine fails, and does not come back by itself.
+        case dies(node: Int)
+        /// Its machine goes too.
+        case deleted(node: Int)
+        /// The cluster gives up the pods of a machine that has failed.
+        case abandoned(node: Int)
+        /// A peer's service of a node is over.
+        case served(node: Int)
+        /// A peer asks for a refused eviction again.
+        case asks(pod: Int)
+    }
+
+    package static let start = Instant(milliseconds: 1_800_000_000_000)
+
+    /// - Parameter seconds: since the start.
+    static func instant(_ seconds: Double) -> Instant { start + .milliseconds(Int64(seconds * 1000)) }
+
+    package var now: Instant { clock.now }
+
+    package var nextEvent: Instant? { clock.events.min?.at }
+
+    package mutating func schedule(_ event: Event, after seconds: Double) {
+        clock.schedule(event, at: moment(after: seconds))
+    }
+
+    func moment(after seconds: Double) -> Instant {
+        guard let beat = times.beat else { return now + .milliseconds(Int64(seconds * 1000)) }
+        let passed = now.since(Self.start) / .seconds(1) + seconds
+        return max(now, Self.instant((passed / beat).rounded() * beat))
+    }
+
+    /// Lets time pass to the next event.
+    package mutating func step() -> Event? {
+        guard let entry = clock.events.popMin() else { return nil }
+        clock.now = max(now, entry.at)
+        switch entry.event {
+        case .gone(let pod): end(pod)
+        case .ready(let pod, let visit): if visits[pod] == visit { recover(pod) }
+        case .dies(let node): die(node)
+        case .deleted(let node): delete(node)
+        case .abandoned(let node): if faults.dead[node] == entry.at { abandon(node) }
+        case .served, .asks: break
+        }
+        return entry.event
+    }
+
+    /// - Returns: when the next event is due.
+    package mutating func pass(to instant: Instant) -> Instant? {
+        while let next = nextEvent, next <= instant { _ = step() }
+        clock.now = max(now, instant)
+        return nextEvent
+    }
+}

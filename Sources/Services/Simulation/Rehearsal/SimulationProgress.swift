@@ -1,0 +1,16 @@
+import Synchronization
+
+/// How far a rehearsal is, for whoever waits for it.
+package final class SimulationProgress: Sendable {
+    private let state = Mutex((stage: "", done: 0, total: 0))
+
+    package init() {}
+
+    /// `simulating runs: 57 of 200`; without a total if that is unknown.
+    package var text: String {
+        state.withLock { "\($0.stage): \($0.done)\($0.total > 0 ? " of \($0.total)" : " runs simulated")" }
+    }
+
+    func begin(_ stage: String, of total: Int) { state.withLock { $0 = (stage, 0, total) } }
+    func advance() { state.withLock { $0.done += 1 } }
+}

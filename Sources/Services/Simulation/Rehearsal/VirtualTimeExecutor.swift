@@ -1,0 +1,157 @@
+package import ClusterModel
+import Support
+import Synchronization
+
+/// Runs tasks one after another on the calling thread, and lets time pass only when none of them can go on: the same
+/// seed gives the same run, and a night takes no time.
+package final class VirtualTimeExecutor: TaskExecutor, WallClock {
+    private struct WakeupTimer {
+        var due: Instant
+        var order: Int
+    }
+
+    private struct State {
+        var jobs: [UnownedJob] = []
+        var next = 0
+        var sleepers: [Int: CheckedContinuation<Void, any Error>] = [:]
+        /// The next one last; those of sleepers that were cancelled are passed over.
+        var alarms: [WakeupTimer] = []
+        var cancelled: Set<Int> = []
+        /// Those who wait until nobody else has anything to do.
+        var idlers: [CheckedContinuation<Void, Never>] = []
+        var count = 0
+        var now: Instant
+    }
+
+    private let state: Mutex<State>
+
+    package init(at start: Instant) { state = Mutex(State(now: start)) }
+
+    package var now: Instant { state.withLock(\.now) }
+
+    /// The wall clock jumps, as clocks of real machines do.
+    package func jump(by duration: Duration) { state.withLock { $0.now = $0.now + duration } }
+
+    package func enqueue(_ job: consuming ExecutorJob) {
+        let job = UnownedJob(job)
+        state.withLock { $0.jobs.append(job) }
+    }
+
+    /// Returns once nobody else has anything to do at this moment.
+    package func settle() async {
+        await withCheckedContinuation { continuation in state.withLock { $0.idlers.append(continuation) } }
+    }
+
+    package func sleep(until instant: Instant) async throws {
+        let id = state.withLock { state in
+            state.count += 1
+            return state.count
+        }
+        try await withTaskCancellationHandler {
+            try await withCheckedThrowingContinuation { continuation in
+                let isCancelled = state.withLock { state in
+                    if state.cancelled.contains(id) { return true }
+                    state.sleepers[id] = continuation
+                    let place = state.alarms.lastIndex { $0.due > instant }
+                    state.alarms.insert(WakeupTimer(due: instant, order: id), at: place.map { $0 + 1 } ?? 0)
+                    return false
+                }
+                if isCancelled { continuation.resume(throwing: CancellationError()) }
+            }
+        } onCancel: {
+            let sleeper = state.withLock { state in
+                state.cancelled.insert(id)
+                return state.sleepers.removeValue(forKey: id)
+            }
+            sleeper?.resume(throwing: CancellationError())
+        }
+    }
+
+    /// Plays until `body` has ended; nil where it never would.
+    ///
+    /// - Parameters:
+    ///   - end: when `body` is broken off.
+    ///   - pass: called with each new time before anybody wakes.
+    ///   - stop: called before `body` is broken off.
+    package func play<Value: Sendable>(
+        _ body: @escaping @Sendable () async throws -> Value,
+        until end: Instant? = nil,
+        pass: (Instant) -> Instant?,
+        stop: () -> Void = {}
+    ) -> Result<Value, any Error>? {
+        let box = MutexBox<Result<Value, any Error>?>(nil)
+        let task = Task(executorPreference: self) {
+            do { box.set(.success(try await body())) } catch { box.set(.failure(error)) }
+        }
+        while true {
+            runJobs()
+            if let result = box.get() { return result }
+            guard advance(pass, until: end) else {
+                stop()
+                task.cancel()
+                runJobs()
+                return nil
+            }
+        }
+    }
+
+    private func runJobs() {
+        while true {
+            let job: UnownedJob? = state.withLock { state in
+                guard state.next < state.jobs.count else {
+                    state.jobs.removeAll(keepingCapacity: true)
+                    state.next = 0
+                    return nil
+                }
+                state.next += 1
+                return state.jobs[state.next - 1]
+            }
+            if let job {
+                job.runSynchronously(on: asUnownedTaskExecutor())
+                continue
+            }
+            let idlers = state.withLock { state in
+                defer { state.idlers = [] }
+                return state.idlers
+            }
+            if idlers.isEmpty { return }
+            for idler in idlers { idler.resume() }
+        }
+    }
+
+    /// To the next moment at which somebody wakes or the world changes; false where there is none before `end`.
+    private func advance(_ pass: (Instant) -> Instant?, until end: Instant?) -> Bool {
+        let alarm = state.withLock { state in
+            while let last = state.alarms.last, state.sleepers[last.order] == nil { state.alarms.removeLast() }
+            return state.alarms.last
+        }
+        let now = now
+        let world = pass(now)
+        guard let due = [alarm?.due, world].compactMap({ $0 }).min() else { return false }
+        if let end, due >= end {
+            state.withLock { $0.now = max($0.now, end) }
+            return false
+        }
+        state.withLock { $0.now = max($0.now, due) }
+        _ = pass(self.now)
+        let awake = state.withLock { state in
+            var ready: [Int] = []
+            while let last = state.alarms.last, last.due <= state.now {
+                ready.append(last.order)
+                state.alarms.removeLast()
+            }
+            return ready.sorted().compactMap { state.sleepers.removeValue(forKey: $0) }
+        }
+        for sleeper in awake { sleeper.resume() }
+        return true
+    }
+}
+
+/// One value that two sides share.
+private final class MutexBox<Value: Sendable>: Sendable {
+    private let value: Mutex<Value>
+
+    init(_ first: Value) { value = Mutex(first) }
+    func set(_ new: Value) { value.withLock { $0 = new } }
+    func get() -> Value { value.withLock { $0 } }
+}

@@ -1,0 +1,96 @@
+import ClusterModel
+package import Execution
+import Planning
+import Support
+import Synchronization
+
+/// Proofs that all nights of a rehearsal have in common: the same question about the same cluster has the same answer.
+package final class WaveValidationCache: Sendable {
+    /// Digests of all that an answer depends on and that differs from night to night.
+    private struct Key: Hashable {
+        var question: Int
+        var cluster: Int
+    }
+
+    private let verdicts = Mutex<[Key: WaveValidationResult]>([:])
+    private let guests = Mutex<[Key: [EarlyStart]]>([:])
+    /// Waivers and holds end by the clock.
+    private let mindsTime: Bool
+    private let opinion: ValidatorDecorator
+
+    /// Who judges in place of the product's own judge, which it may ask.
+    package typealias ValidatorDecorator = @Sendable (any WaveValidator) -> any WaveValidator
+
+    init(_ plan: Plan, on cluster: Cluster, by opinion: @escaping ValidatorDecorator) {
+        self.opinion = opinion
+        mindsTime = !plan.policy.waivers.isEmpty || !cluster.foreignWork.isEmpty
+    }
+
+    /// Asks `judge` only what nobody has asked before.
+    func judge(_ judge: any WaveValidator, time: any WallClock) -> any WaveValidator {
+        CachingValidator(proofs: self, judge: opinion(judge), time: time)
+    }
+
+    private struct CachingValidator: WaveValidator {
+        let proofs: WaveValidationCache
+        let judge: any WaveValidator
+        let time: any WallClock
+
+        func verdict(
+            on wave: Wave,
+            remaining: [String],
+            settled: Set<String>,
+            in cluster: Cluster
+        ) -> WaveValidationResult {
+            let key = key(cluster) { hasher in
+                hasher.combine(wave)
+                hasher.combine(remaining)
+                hasher.combine(settled)
+            }
+            if let known = proofs.verdicts.withLock({ $0[key] }) { return known }
+            let verdict = judge.verdict(on: wave, remaining: remaining, settled: settled, in: cluster)
+            proofs.verdicts.withLock { $0[key] = verdict }
+            return verdict
+        }
+
+        func guests(of request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
+            let key = key(cluster) { $0.combine(request) }
+            if let known = proofs.guests.withLock({ $0[key] }) { return known }
+            let guests = judge.guests(of: request, in: cluster)
+            proofs.guests.withLock { $0[key] = guests }
+            return guests
+        }
+
+        private func key(_ cluster: Cluster, _ question: (inout Hasher) -> Void) -> Key {
+            var hasher = Hasher()
+            question(&hasher)
+            if proofs.mindsTime { hasher.combine(time.now.milliseconds / 60_000) }
+            return Key(question: hasher.finalize(), cluster: cluster.digestOfChanges)
+        }
+    }
+}
+
+extension Cluster {
+    /// Over all that a ``Fleet`` changes.
+    fileprivate var digestOfChanges: Int {
+        var hasher = Hasher()
+        hasher.combine(nodes.count)
+        for node in nodes {
+            hasher.combine(node.name)
+            hasher.combine(node.unschedulable)
+            hasher.combine(node.ready)
+            hasher.combine(node.cordonOwner)
+            hasher.combine(node.kubeletVersion)
+        }
+        for pod in pods {
+            hasher.combine(pod.uid)
+            hasher.combine(pod.node)
+            hasher.combine(pod.phase)
+            hasher.combine(pod.ready)
+            hasher.combine(pod.terminating)
+        }
+        hasher.combine(serverBehaviours)
+        for budget in budgets { hasher.combine(budget.status) }
+        return hasher.finalize()
+    }
+}

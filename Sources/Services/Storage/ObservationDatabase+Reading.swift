@@ -1,0 +1,101 @@
+package import Availability
+package import ClusterModel
+import GRDB
+
+extension ObservationDatabase {
+    /// What was seen in the window, and what held when it began; of an outage that reaches beyond it, all.
+    package func record(in window: Interval) async throws -> RecordedClusterHealth {
+        try await read { db in
+            var record = RecordedClusterHealth()
+            let all = try Self.spans(db)
+            record.spans = all.filter { $0.end > window.start && $0.start < window.end }
+            // Where nobody looked in the window, nothing is known of it.
+            let around = record.spans.isEmpty ? [] : all
+            // With the last one before: what was there then was there too in a gap in which the window begins.
+            let before = all.filter { !$0.isEmpty && $0.end <= window.start }.max { $0.end < $1.end }
+            let near = record.spans.isEmpty ? [] : [before].compactMap(\.self) + record.spans
+            let shared = all.overlaps
+            let selections = try Self.selections(db)
+            for row in try Row.fetchAll(db, sql: "SELECT id, kind, name, zone FROM subjects") {
+                guard let subject = WatchedHealthSample.Subject(kind: row[1], name: row[2]) else { continue }
+                let id: Int64 = row[0]
+                var timeline = HealthTimeline(try Self.steps(of: id, in: window, db)).withoutEchoes(in: shared)
+                if timeline.steps.isEmpty { continue }
+                if case .node = subject { timeline = timeline.countingAbsence }
+                timeline = timeline.seen(in: timeline.isDown(atBorderOf: window) ? around : near)
+                switch subject {
+                case .workload(let workload): record.workloads[workload] = timeline
+                case .budget(let budget):
+                    record.budgets[budget] = timeline
+                    record.selections[budget] = selections[id, default: []]
+                case .node(let name):
+                    record.nodes[name] = timeline
+                    record.zones[name] = row[3]
+                case .schedulable(let node): record.schedulable[node] = timeline
+                }
+            }
+            return record
+        }
+    }
+
+    /// Everything that was ever seen of these workloads.
+    package func history(of workloads: Set<WorkloadID>) async throws -> [WorkloadID: HealthTimeline] {
+        try await read { db in
+            let spans = try Self.spans(db)
+            var seen: [WorkloadID: HealthTimeline] = [:]
+            for workload in workloads {
+                let sql = "SELECT id FROM subjects WHERE kind = 'workload' AND name = ?"
+                guard let id = try Int64.fetchOne(db, sql: sql, arguments: [workload.description]) else { continue }
+                let timeline = HealthTimeline(try Self.steps(of: id, db)).withoutEchoes(in: spans.overlaps)
+                seen[workload] = timeline.seen(in: spans)
+            }
+            return seen
+        }
+    }
+
+    /// The earliest first.
+    static func spans(_ db: Database) throws -> [Interval] {
+        try Row.fetchAll(db, sql: "SELECT started, ended FROM spans ORDER BY started").map { row in
+            Interval(from: Instant(milliseconds: row[0]), to: Instant(milliseconds: row[1]))
+        }
+    }
+
+    /// Everything that was seen of the thing.
+    static func steps(of subject: Int64, _ db: Database) throws -> [HealthTimeline.Step] {
+        let sql = "SELECT at, healthy, wanted FROM observations WHERE subject = ? ORDER BY at"
+        return try Row.fetchAll(db, sql: sql, arguments: [subject]).map(HealthTimeline.Step.init)
+    }
+
+    /// From the last one before the window on in which the thing was wanted and healthy: only so it shows whether one that is
+    /// away is missed, and since when one is down. One that is down at the window's end is followed until it is not.
+    private static func steps(of subject: Int64, in window: Interval, _ db: Database) throws -> [HealthTimeline.Step] {
+        let statement = try db.cachedStatement(
+            sql: """
+                SELECT at, healthy, wanted FROM observations WHERE subject = ?1 AND at >= coalesce(
+                    (SELECT max(at) FROM observations WHERE subject = ?1 AND at <= ?2 AND wanted > 0 AND healthy > 0), 0
+                ) ORDER BY at
+                """
+        )
+        let rows = try Row.fetchCursor(statement, arguments: [subject, window.start.milliseconds])
+        var steps: [HealthTimeline.Step] = []
+        while let row = try rows.next() {
+            let step = HealthTimeline.Step(row)
+            if step.at >= window.end, steps.last?.isDown != true { break }
+            steps.append(step)
+        }
+        return steps
+    }
+}
+
+extension HealthTimeline.Step {
+    fileprivate init(_ row: Row) {
+        self.init(at: Instant(milliseconds: row[0]), healthy: row[1], wanted: row[2])
+    }
+}
+
+extension HealthTimeline {
+    /// Whether an outage reaches beyond the window.
+    fileprivate func isDown(atBorderOf window: Interval) -> Bool {
+        [window.start, window.end + .milliseconds(-1)].contains { step(at: $0)?.isDown ?? false }
+    }
+}

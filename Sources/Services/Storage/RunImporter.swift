@@ -1,0 +1,113 @@
+import GRDB
+
+/// The runs of an exported history on their way into a record.
+///
+/// Each machine's term of a run comes in as a whole or not at all: what one has written is never mixed with what another
+/// has.
+struct RunImporter {
+    private let history: HistoryTransfer.ExportParser
+    private let entries: [String?: [HistoryTransfer.ExportLine]]
+    private let samples: [String?: [HistoryTransfer.ExportLine]]
+
+    init(_ history: HistoryTransfer.ExportParser) {
+        self.history = history
+        entries = Dictionary(grouping: history.entries, by: \.run)
+        samples = Dictionary(grouping: history.samples, by: \.run)
+    }
+
+    func store(_ db: Database) throws {
+        for record in history.records {
+            try db.execute(
+                sql: """
+                    INSERT INTO records (id, terms, is_own) VALUES (?, ?, 0)
+                    ON CONFLICT DO UPDATE SET terms = max(terms, excluded.terms)
+                    """,
+                arguments: [record.id, record.sequence]
+            )
+        }
+        for run in history.runs { try store(run, db) }
+    }
+
+    private func store(_ run: HistoryTransfer.ExportLine, _ db: Database) throws {
+        let id = run.id ?? ""
+        let lines = entries[run.term ?? id, default: []].sorted { ($0.sequence ?? 0) < ($1.sequence ?? 0) }
+        var term = RunOwnership(id: run.term ?? "\(Self.earlier) \(id)", run: id, key: id)
+        (term.adopted, term.adoptedAt, term.adoptedFrom) = (run.sequence ?? 0, run.ended, run.from)
+        let known = try RunOwnership.all(of: id, db)
+        if run.term == nil, let present = known.first(where: { $0.key == id }) {
+            // What an earlier release has exported may be this very term.
+            guard try isSame(lines, as: present.key, db) else { throw HistoryTransfer.ImportError.mixed(run: id) }
+            term.id = present.id
+        }
+        if let present = known.first(where: { $0.id == term.id }) {
+            guard try goesFurther(lines, than: present, adopted: term.adopted, db) else { return }
+            term.key = present.key
+            for table in ["intents", "events", "samples"] {
+                try db.execute(sql: "DELETE FROM \(table) WHERE run = ?", arguments: [present.key])
+            }
+            try db.execute(sql: "DELETE FROM terms WHERE id = ?", arguments: [present.id])
+        } else if !known.isEmpty {
+            term.key = RunOwnership.key(for: term)
+        }
+        try db.execute(
+            sql: "INSERT OR IGNORE INTO runs (id, started_at, started_by, cluster, plan) VALUES (?, ?, ?, ?, ?)",
+            arguments: [term.key, run.at, run.by, run.cluster, run.plan]
+        )
+        try term.insert(db)
+        try insert(lines, under: term.key, db)
+        for sample in samples[run.term ?? id, default: []] {
+            try db.execute(
+                sql: HealthSampleRow.insertion,
+                arguments: [
+                    term.key, sample.at, sample.kind, sample.name, sample.healthy, sample.wanted, sample.workloads,
+                    sample.observed,
+                ]
+            )
+        }
+    }
+
+    /// Terms of exports that do not name them.
+    private static let earlier = "earlier"
+
+    private func insert(_ lines: [HistoryTransfer.ExportLine], under key: String, _ db: Database) throws {
+        var sealing = EventRowWriter()
+        for line in lines {
+            let (sequence, at, body) = (line.sequence ?? 0, line.at ?? 0, line.body ?? "")
+            if line.type == "intent" {
+                try db.execute(
+                    sql: "INSERT INTO intents (run, sequence, at, effect) VALUES (?, ?, ?, ?)",
+                    arguments: [key, sequence, at, body]
+                )
+            } else {
+                try sealing.insert(body, kind: line.kind, node: line.node, at: at, sequence: sequence, of: key, db)
+            }
+        }
+    }
+
+    /// Whether these lines and the entries under the key are the same as far as both go.
+    private func isSame(_ lines: [HistoryTransfer.ExportLine], as key: String, _ db: Database) throws -> Bool {
+        let rows = try Row.fetchAll(db, sql: "SELECT sequence, event FROM events WHERE run = ?", arguments: [key])
+        let known = Dictionary(uniqueKeysWithValues: rows.map { ($0[0] as Int64, $0[1] as String) })
+        return lines.filter { $0.type == "event" }.allSatisfy { line in
+            known[line.sequence ?? 0].map { $0 == line.body } ?? true
+        }
+    }
+
+    /// Whether the lines know more of the term than this record does, which may hold what the cluster has kept of it only.
+    private func goesFurther(
+        _ lines: [HistoryTransfer.ExportLine],
+        than term: RunOwnership,
+        adopted: Int64,
+        _ db: Database
+    ) throws -> Bool {
+        let sql = "SELECT coalesce(max(sequence), 0) FROM events WHERE run = ?"
+        let known = try Int64.fetchOne(db, sql: sql, arguments: [term.key]) ?? 0
+        let last = lines.last?.sequence ?? 0
+        return (last > adopted, last) > (known > term.adopted, known)
+    }
+}
+
+/// `false` before `true`.
+private func > (left: (Bool, Int64), right: (Bool, Int64)) -> Bool {
+    left.0 == right.0 ? left.1 > right.1 : left.0
+}

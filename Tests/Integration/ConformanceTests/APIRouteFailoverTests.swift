@@ -1,0 +1,66 @@
+import Foundation
+import Testing
+
+extension Conformance {
+    /// The way to the API breaks under a drain, and another one leads on.
+    @Suite(.wholeLab) struct APIRouteFailoverTests {
+        @Test func `a drain goes on with the other API server when the one it speaks to is killed`() async throws {
+            let lab = try LabCluster.required()
+            let other = try await lab.startAnotherAPIServer(port: 6444)
+            defer { kill(other, SIGKILL) }
+            let drain = DrainWithInjectedFault(of: "node-5", on: lab) { scratch, _ in
+                let servers = "\"https://127.0.0.1:6444\", \"\(lab.server)\""
+                let settings = try scratch.write("endpoints.yaml", "kubernetes: {endpoints: [\(servers)]}\n")
+                return ["--config", settings, "--kubeconfig", lab.kubeconfig("admin-token")]
+            }
+            let outcome = try await drain.run { _ in kill(other, SIGKILL) }
+            #expect(outcome.result.status == 0, "\(outcome.result.errors)")
+            #expect(outcome.isCordoned)
+            #expect(outcome.faults.isEmpty)
+            #expect(try await lab.podsThatMove(on: "node-5").isEmpty)
+        }
+
+        @Test func `a drain through a node's SSH outlives a restart of that sshd, and of the API server behind it`()
+            async throws
+        {
+            let lab = try LabCluster.required()
+            let server = try LabProcess.named("kube-apiserver")
+            let drain = DrainWithInjectedFault(of: "node-6", on: lab) { scratch, _ in
+                let settings = try lab.writeSettings(in: scratch)
+                let way = "kubernetes: {via: [node-1, node-2], kubeconfig: \(lab.kubeconfig("admin-token"))}\n"
+                let text = try String(contentsOfFile: settings, encoding: .utf8)
+                return ["--config", try scratch.write("evenkeel.yaml", text + way)]
+            }
+            let outcome = try await drain.run { _ in
+                try await lab.restartSSHServer()
+                server.signal(SIGKILL)
+                try await server.startAgain(after: .seconds(5))
+            }
+            #expect(outcome.result.status == 0, "\(outcome.result.errors)")
+            #expect(outcome.isCordoned)
+            #expect(outcome.faults.isEmpty)
+            #expect(try await lab.podsThatMove(on: "node-6").isEmpty)
+        }
+    }
+}
+
+extension LabCluster {
+    /// A second kube-apiserver on the same etcd, which answers when this returns.
+    fileprivate func startAnotherAPIServer(port: Int) async throws -> pid_t {
+        let process = try await LabProcess.named("kube-apiserver").start(replacing: "\(self.port)", with: "\(port)")
+        let ready =
+            curl("GET", "/readyz").dropLast() + ["--fail", "--max-time", "5", "https://127.0.0.1:\(port)/readyz"]
+        try await until("the other API server answers") { _ in
+            try await ChildProcessCommand("curl", Array(ready)).run().status == 0 ? [] : ["no answer"]
+        }
+        return process
+    }
+
+    /// Ends the nodes' sshd with all its connections, and starts it anew.
+    fileprivate func restartSSHServer() async throws {
+        let configuration = path("sshd_config")
+        for process in try LabProcess.sshServer(configuration) { process.signal(SIGKILL) }
+        try await ContinuousClock().sleep(for: .seconds(2))
+        try await LabProcess.start("/usr/sbin/sshd", ["-D", "-e", "-f", configuration])
+    }
+}

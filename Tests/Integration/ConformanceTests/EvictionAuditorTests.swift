@@ -1,0 +1,132 @@
+import Testing
+
+/// What the judge concludes, from changes in the cluster's own order; needs no cluster.
+struct EvictionAuditorTests {
+    private typealias PDBStatus = ObservedPDB.PDBStatus
+
+    private static func pod(_ name: String, ready: Bool = true, terminating: Bool = false) -> ClusterRecording.Event {
+        .pod(fact(name, ready: ready, terminating: terminating))
+    }
+
+    private static func fact(_ name: String, ready: Bool = true, terminating: Bool = false) -> ObservedPod {
+        ObservedPod(uid: name, name: name, workload: "shop/web", node: "n1", ready: ready, terminating: terminating)
+    }
+
+    private static func budget(_ ledger: PDBStatus) -> ObservedPDB {
+        ObservedPDB(name: "shop/web", workload: "shop/web", rule: .maxUnavailable(.count(1)), ledger: ledger)
+    }
+
+    private static let calm = PDBStatus(allowed: 1, healthy: 3, desired: 2)
+    private static let granted = PDBStatus(allowed: 0, healthy: 3, desired: 2, disrupted: ["a": "10:00:00"])
+
+    private func judge(
+        _ changes: [ClusterRecording.Event],
+        ledger: PDBStatus = calm,
+        evicted: [String] = ["shop/a"],
+        deleted: [String] = [],
+        gap: ClosedRange<Int>? = nil
+    ) -> EvictionAuditor {
+        var seen = ClusterRecording(
+            start: .now,
+            pods: ["a", "b", "c"].map { Self.fact($0) },
+            replicas: ["shop/web": 3],
+            budgets: [Self.budget(ledger)]
+        )
+        // As they may arrive: each watch in its order, the watches in any.
+        for (index, change) in changes.enumerated().reversed() { seen.add(change, at: .now, revision: index + 1) }
+        if let gap { seen.interrupt("gap", missing: gap) }
+        return EvictionAuditor(seen, evicted: evicted, deleted: deleted)
+    }
+
+    @Test func `an eviction that the budget granted is in order`() {
+        let judge = judge([.budget(Self.budget(Self.granted)), Self.pod("a", terminating: true)])
+        #expect(judge.faults.isEmpty)
+        #expect(judge.judged == 1)
+    }
+
+    @Test func `a pod that goes without a grant is a fault`() {
+        #expect(judge([Self.pod("a", terminating: true)]).faults.count == 1)
+    }
+
+    @Test(arguments: [
+        PDBStatus(allowed: 0, healthy: 2, desired: 2), PDBStatus(allowed: 1, healthy: 3, desired: 2, isCurrent: false),
+    ])
+    func `a grant by a budget that allows nothing, or that is not counted, is a fault`(ledger: ObservedPDB.PDBStatus) {
+        let changes = [.budget(Self.budget(Self.granted)), Self.pod("a", terminating: true)]
+        #expect(judge(changes, ledger: ledger).faults.count == 1)
+    }
+
+    @Test func `too few healthy pods are a fault whatever the budget's status says`() {
+        let pods = [Self.pod("b", terminating: true), Self.pod("a", terminating: true)]
+        let grants = [
+            PDBStatus(allowed: 1, healthy: 3, desired: 2, disrupted: ["b": "10:00:00"]),
+            PDBStatus(allowed: 0, healthy: 3, desired: 2, disrupted: ["a": "10:00:00", "b": "10:00:00"]),
+        ]
+        let judge = judge(
+            [.budget(Self.budget(grants[0])), pods[0], .budget(Self.budget(grants[1])), pods[1]],
+            ledger: PDBStatus(allowed: 2, healthy: 3, desired: 2),
+            evicted: ["shop/a", "shop/b"]
+        )
+        #expect(judge.faults == ["shop/a left shop/web with 1 healthy pods of 2 (revision 4)"])
+    }
+
+    @Test(arguments: [pod("b", ready: false), pod("b", terminating: true), .podGone(uid: "b")])
+    func `what others took and the controller has not counted is not the eviction's fault`(loss: ClusterRecording.Event)
+    {
+        #expect(judge([loss, .budget(Self.budget(Self.granted)), Self.pod("a", terminating: true)]).faults.isEmpty)
+    }
+
+    @Test func `what others took counts once the controller knows`() {
+        let counted = PDBStatus(allowed: 1, healthy: 2, desired: 2)
+        let changes = [
+            Self.pod("b", ready: false), .budget(Self.budget(counted)), .budget(Self.budget(Self.granted)),
+            Self.pod("a", terminating: true),
+        ]
+        #expect(judge(changes).faults.count == 1)
+    }
+
+    @Test func `a workload that asks for less needs less`() {
+        let changes = [
+            .replicas("shop/web", 1), Self.pod("b", ready: false),
+            .budget(Self.budget(PDBStatus(allowed: 1, healthy: 2, desired: 2))),
+            .budget(Self.budget(Self.granted)), Self.pod("a", terminating: true),
+        ]
+        #expect(judge(changes).faults.isEmpty)
+    }
+
+    @Test func `a pod that another has ended a moment before its eviction is not the eviction's fault`() {
+        #expect(judge([Self.pod("a", terminating: true)], deleted: ["shop/a"]).faults.isEmpty)
+    }
+
+    @Test func `a pod's second end by another's hand is not the eviction's fault`() {
+        let changes = [
+            .budget(Self.budget(Self.granted)), Self.pod("a", terminating: true), .podGone(uid: "a"), Self.pod("a"),
+            Self.pod("a", terminating: true),
+        ]
+        #expect(judge(changes).faults.isEmpty)
+        #expect(judge(changes, evicted: ["shop/a", "shop/a"]).faults.count == 1)
+    }
+
+    @Test func `a pod that is back under its name before the controller looks is granted anew`() {
+        let again = PDBStatus(allowed: 0, healthy: 3, desired: 2, disrupted: ["a": "10:00:09"])
+        let back = ClusterRecording.Event.pod(
+            ObservedPod(uid: "a2", name: "a", workload: "shop/web", node: "n2", ready: true)
+        )
+        let gone = ClusterRecording.Event.pod(
+            ObservedPod(uid: "a2", name: "a", workload: "shop/web", node: "n2", ready: true, terminating: true)
+        )
+        let stale = PDBStatus(allowed: 1, healthy: 2, desired: 2, disrupted: ["a": "10:00:00"])
+        let changes = [
+            .budget(Self.budget(Self.granted)), Self.pod("a", terminating: true), .podGone(uid: "a"), back,
+            .budget(Self.budget(stale)), .budget(Self.budget(again)), gone,
+        ]
+        let judge = judge(changes, evicted: ["shop/a", "shop/a"])
+        #expect(judge.faults.isEmpty)
+        #expect(judge.judged == 2)
+    }
+
+    @Test func `what happened in a gap, or by others' hands, is not judged`() {
+        #expect(judge([Self.pod("a", terminating: true)], gap: 0...5).judged == 0)
+        #expect(judge([Self.pod("a", terminating: true)], evicted: []).judged == 0)
+    }
+}

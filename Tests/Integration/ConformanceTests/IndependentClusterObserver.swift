@@ -1,0 +1,196 @@
+import Testing
+
+/// Watches a cluster beside the product, sharing nothing with it: other client, other parser, own clock.
+actor IndependentClusterObserver {
+    private(set) var observation: ClusterRecording
+    private var listeners: [Int: AsyncStream<Void>.Continuation] = [:]
+    private var lastListener = 0
+    private var finished = false
+    /// Why nothing more will be seen.
+    private var blindness: String?
+
+    private init(_ observation: ClusterRecording) { self.observation = observation }
+
+    /// Watches from before `body` until after it.
+    static func watching(
+        _ lab: LabCluster,
+        _ body: (IndependentClusterObserver) async throws -> Void
+    ) async throws -> ClusterRecording {
+        var lists: [WatchedResourceType: JSONObject] = [:]
+        for watched in WatchedResourceType.allCases {
+            lists[watched] = try await lab.request("GET", watched.path(in: lab))
+        }
+        func items(_ watched: WatchedResourceType) -> [JSONObject] { lists[watched]?.objects("items") ?? [] }
+        let workloads = (items(.deployments) + items(.statefulSets)).compactMap(WatchedResourceType.replicas)
+        let observer = IndependentClusterObserver(
+            ClusterRecording(
+                start: .now,
+                pods: items(.pods).compactMap(ObservedPod.init),
+                nodes: items(.nodes).compactMap(ObservedNode.init),
+                replicas: Dictionary(workloads) { first, _ in first },
+                budgets: items(.budgets).compactMap(ObservedPDB.init)
+            )
+        )
+        return try await withThrowingTaskGroup(of: Void.self) { group in
+            for (watched, version) in lists.mapValues(\.revision) {
+                group.addTask { try await observer.follow(lab, watched, from: version) }
+            }
+            // The watches end with their tasks, whether the body succeeds or not.
+            defer { group.cancelAll() }
+            try await body(observer)
+            return await observer.finish()
+        }
+    }
+
+    /// Returns once the condition holds; it is tried after every change. Where nothing more is seen, or the time is over,
+    /// the issue says what was missing.
+    func wait(
+        _ what: String,
+        within limit: Duration = .seconds(180),
+        until condition: @Sendable (ClusterRecording) -> Bool
+    ) async throws {
+        let (changes, continuation) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        lastListener += 1
+        let number = lastListener
+        listeners[number] = continuation
+        let alarm = Task {
+            try await ContinuousClock().sleep(for: limit)
+            continuation.finish()
+        }
+        defer {
+            listeners[number] = nil
+            alarm.cancel()
+        }
+        continuation.yield()
+        for await _ in changes {
+            if condition(observation) { return }
+            if blindness != nil { break }
+        }
+        let seen = observation.shortcomings + observation.interruptions + [blindness].compactMap { $0 }
+        Issue.record("waited in vain until \(what): \(seen)")
+        throw CancellationError()
+    }
+
+    /// Tries what is waited for once more, as something beside the cluster has changed.
+    func lookAgain() {
+        for listener in listeners.values { listener.yield() }
+    }
+
+    func waitUntilWhole() async throws {
+        try await wait("the workloads are whole again") { $0.shortcomings.isEmpty }
+    }
+
+    // MARK: Watching
+
+    /// Watches one resource; a watch that ends is resumed where it was, or after a list where the server has forgotten.
+    private nonisolated func follow(_ lab: LabCluster, _ watched: WatchedResourceType, from start: Int) async throws {
+        var version = start
+        var failures = 0
+        while !Task.isCancelled, await !finished {
+            let stream = try CurlWatchStream(
+                lab,
+                resource: "\(watched.path(in: lab))?watch=1&resourceVersion=\(version)"
+            )
+            var cutter = ChunkedLineSplitter()
+            var isForgotten = false
+            for await piece in stream.pieces {
+                failures = 0
+                for line in cutter.lines(adding: piece.data) {
+                    guard let revision = await add(line, from: watched, at: piece.arrived) else {
+                        isForgotten = true
+                        break
+                    }
+                    version = revision
+                }
+                if isForgotten { break }
+            }
+            if isForgotten { version = try await relist(lab, watched, since: version) ?? version }
+            failures += 1
+            guard failures < 300 else { return await goBlind("\(watched.path(in: lab)) could not be watched any more") }
+            try await ContinuousClock().sleep(for: .milliseconds(200))
+        }
+    }
+
+    /// The object's revision; nil where the watch can tell no more.
+    private func add(_ line: String, from watched: WatchedResourceType, at time: ContinuousClock.Instant) -> Int? {
+        guard let event = JSONObject(text: line), let type = event.string("type"), type != "ERROR" else { return nil }
+        let object = event.object("object")
+        note(watched.event(type, object), at: time, object.revision)
+        return object.revision
+    }
+
+    private func note(_ event: ClusterRecording.Event?, at time: ContinuousClock.Instant, _ revision: Int) {
+        guard let event, !finished else { return }
+        observation.add(event, at: time, revision: revision)
+        for listener in listeners.values { listener.yield() }
+    }
+
+    /// The state after a gap; nil where the server does not answer.
+    private func relist(_ lab: LabCluster, _ watched: WatchedResourceType, since version: Int) async throws -> Int? {
+        guard
+            let result = try? await ChildProcessCommand("curl", lab.curl("GET", watched.path(in: lab)) + ["--fail"])
+                .run(),
+            let list = JSONObject(text: result.output), !finished
+        else { return nil }
+        let now = ContinuousClock.now
+        observation.interrupt(
+            "the watch of \(watched.path(in: lab)) has a gap",
+            missing: version...max(version, list.revision)
+        )
+        let items = list.objects("items")
+        for item in items { note(watched.event("MODIFIED", item), at: now, item.revision) }
+        if watched == .pods {
+            let left = Set(items.compactMap { ObservedPod($0)?.uid })
+            for uid in observation.lastPods.keys where !left.contains(uid) {
+                note(.podGone(uid: uid), at: now, list.revision)
+            }
+        }
+        return list.revision
+    }
+
+    private func goBlind(_ reason: String) {
+        blindness = reason
+        for listener in listeners.values { listener.yield() }
+    }
+
+    /// What was seen; that the watches end from here on is no loss.
+    private func finish() -> ClusterRecording {
+        finished = true
+        return observation
+    }
+}
+
+/// What an observer watches.
+enum WatchedResourceType: CaseIterable, Sendable {
+    case pods, nodes, budgets, deployments, statefulSets
+
+    func path(in lab: LabCluster) -> String {
+        switch self {
+        case .pods: "/api/v1/pods"
+        case .nodes: "/api/v1/nodes"
+        case .budgets: lab.budgets()
+        case .deployments: "/apis/apps/v1/deployments"
+        case .statefulSets: "/apis/apps/v1/statefulsets"
+        }
+    }
+
+    func event(_ type: String, _ object: JSONObject) -> ClusterRecording.Event? {
+        switch self {
+        case .pods: ObservedPod(object).map { type == "DELETED" ? .podGone(uid: $0.uid) : .pod($0) }
+        case .nodes: ObservedNode(object).map { .node($0) }
+        case .budgets: ObservedPDB(object).map { .budget($0) }
+        case .deployments, .statefulSets: Self.replicas(object).map { .replicas($0.0, $0.1) }
+        }
+    }
+
+    static func replicas(_ workload: JSONObject) -> (String, Int)? {
+        let metadata = workload.object("metadata")
+        guard let namespace = metadata.string("namespace"), let name = metadata.string("name") else { return nil }
+        return ("\(namespace)/\(name)", workload.object("spec").integer("replicas") ?? 1)
+    }
+}
+
+extension JSONObject {
+    /// The resourceVersion of an object or a list, which is etcd's revision.
+    var revision: Int { object("metadata").string("resourceVersion").flatMap { Int($0) } ?? 0 }
+}

@@ -1,0 +1,164 @@
+import Synchronization
+import Testing
+
+/// Gives each test a cluster that is whole, whatever the test before it left: servers that run, open nodes, no lease, and
+/// every pod that is wanted.
+struct LabResetTrait: SuiteTrait, TestTrait, TestScoping {
+    let isRecursive = true
+
+    @concurrent func provideScope(
+        for test: Test,
+        testCase: Test.Case?,
+        performing function: @concurrent @Sendable () async throws -> Void
+    ) async throws {
+        guard let lab = LabCluster.current else { return try await function() }
+        try await lab.mend()
+        try await function()
+    }
+}
+
+extension Trait where Self == LabResetTrait {
+    static var wholeLab: Self { LabResetTrait() }
+}
+
+extension LabCluster {
+    static let lease = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel"
+
+    /// Undoes what a test may have left, and waits until everything runs again.
+    func mend() async throws {
+        try LabProcess.continueAll()
+        try await until("the API server answers") { try await $0.isAnswering() ? [] : ["no answer"] }
+        try await remove(Self.lease)
+        await forgetWebhook()
+        try await registerMissingNodes()
+        for namespace in try await request("GET", "/api/v1/namespaces").objects("items") {
+            guard let name = namespace.object("metadata").string("name"), name.hasPrefix("random-") else { continue }
+            try await remove("/api/v1/namespaces/\(name)")
+        }
+        for node in try await request("GET", "/api/v1/nodes").objects("items") {
+            let (metadata, spec) = (node.object("metadata"), node.object("spec"))
+            let name = metadata.string("name") ?? ""
+            let marks = metadata.strings("annotations").keys.filter { $0.hasPrefix("evenkeel.io/") }.sorted()
+            let taints = spec.objects("taints")
+            let kept = taints.filter { $0.string("key")?.hasPrefix("evenkeel.io/") != true }
+            guard spec.flag("unschedulable") || !marks.isEmpty || kept.count < taints.count else { continue }
+            let annotations = marks.map { "\"\($0)\":null" }.joined(separator: ",")
+            let left = kept.filter { $0.string("key") != "node.kubernetes.io/unschedulable" }.map(\.text)
+            try await patch(
+                "/api/v1/nodes/\(name)",
+                """
+                {"metadata":{"annotations":{\(annotations)}},\
+                "spec":{"unschedulable":null,"taints":[\(left.joined(separator: ","))]}}
+                """
+            )
+        }
+        try await restartEndlessJobs()
+        try await until("the cluster is whole") { try await $0.missing() }
+    }
+
+    /// New versions of Kubernetes count an evicted pod as a failure of its Job, and wait twice as long after each
+    /// failure before they replace the pod. Only a new Job starts without that delay.
+    private func restartEndlessJobs() async throws {
+        for job in try await request("GET", "/apis/batch/v1/jobs?labelSelector=lab%3Dendless").objects("items") {
+            let (metadata, spec) = (job.object("metadata"), job.object("spec"))
+            let name = try #require(metadata.string("name"))
+            let namespace = try #require(metadata.string("namespace"))
+            let count = try #require(spec.integer("parallelism"))
+            func isRunning() async throws -> Bool {
+                let pods = try await request("GET", "/api/v1/namespaces/\(namespace)/pods?labelSelector=app%3D\(name)")
+                    .objects("items").compactMap(ObservedPod.init)
+                return pods.count == count && pods.allSatisfy { $0.ready && !$0.terminating }
+            }
+            if job.object("status").integer("failed") == nil, try await isRunning() { continue }
+            let jobs = "/apis/batch/v1/namespaces/\(namespace)/jobs"
+            _ = try await request("DELETE", "\(jobs)/\(name)?propagationPolicy=Background")
+            try await create(
+                jobs,
+                """
+                {"metadata":{"name":"\(name)","labels":{"lab":"endless"}},"spec":{"parallelism":\(count),\
+                "completions":\(count),"backoffLimit":\(try #require(spec.integer("backoffLimit"))),\
+                "template":{"metadata":{"labels":{"app":"\(name)"}},"spec":\(spec.object("template").object("spec").text)}}}
+                """
+            )
+            try await until("the Job \(name) runs") { _ in try await isRunning() ? [] : ["its pods"] }
+        }
+    }
+
+    /// Brings nodes back that a test has deleted; their kubelets do the rest.
+    func registerMissingNodes() async throws {
+        let present = try await request("GET", "/api/v1/nodes").objects("items")
+        let first = Self.firstNodes.withLock { first in
+            if first.isEmpty { first = present.map(\.text) }
+            return first
+        }
+        let names = Set(present.compactMap { $0.object("metadata").string("name") })
+        for node in first.compactMap({ JSONObject(text: $0) }) {
+            let metadata = node.object("metadata")
+            guard let name = metadata.string("name"), !names.contains(name) else { continue }
+            let taints = node.object("spec").objects("taints").filter { taint in
+                let key = taint.string("key") ?? ""
+                return !key.hasPrefix("evenkeel.io/") && !key.hasPrefix("node.kubernetes.io/")
+            }
+            let (labels, list) = (metadata.object("labels").text, taints.map(\.text).joined(separator: ","))
+            try await create(
+                "/api/v1/nodes",
+                "{\"metadata\":{\"name\":\"\(name)\",\"labels\":\(labels)},\"spec\":{\"taints\":[\(list)]}}"
+            )
+        }
+    }
+
+    /// As they were before the first test.
+    private static let firstNodes = Mutex<[String]>([])
+
+    /// Whether or not it is there.
+    func remove(_ resource: String) async throws {
+        _ = try await ChildProcessCommand("curl", curl("DELETE", resource) + ["--max-time", "60"]).run()
+    }
+
+    /// Asks until nothing is missing; what is missing after three minutes is the issue.
+    func until(_ what: String, _ missing: (LabCluster) async throws -> [String]) async throws {
+        let end = ContinuousClock.now + .seconds(180)
+        var last: [String] = []
+        repeat {
+            last = try await missing(self)
+            if last.isEmpty { return }
+            try await ContinuousClock().sleep(for: .milliseconds(200))
+        } while ContinuousClock.now < end
+        Issue.record("waited in vain until \(what): \(last)")
+        throw CancellationError()
+    }
+
+    private func isAnswering() async throws -> Bool {
+        try await ChildProcessCommand("curl", curl("GET", "/readyz") + ["--fail", "--max-time", "10"]).run().status == 0
+    }
+
+    /// What is wanted and not there, or not ready.
+    func missing() async throws -> [String] {
+        var missing: [String] = []
+        func look(_ path: String, _ isWhole: (JSONObject) -> Bool) async throws {
+            for object in try await request("GET", path).objects("items") where !isWhole(object) {
+                let metadata = object.object("metadata")
+                missing.append("\(path) \(metadata.string("namespace") ?? "")/\(metadata.string("name") ?? "")")
+            }
+        }
+        try await look("/api/v1/nodes") { node in
+            let conditions = node.object("status").objects("conditions")
+            let isReady = conditions.contains { $0.string("type") == "Ready" && $0.string("status") == "True" }
+            let taints = node.object("spec").objects("taints").compactMap { $0.string("key") }
+            return isReady && !taints.contains { $0.hasPrefix("node.kubernetes.io/") }
+        }
+        for kind in ["deployments", "statefulsets"] {
+            try await look("/apis/apps/v1/\(kind)") { workload in
+                let wanted = workload.object("spec").integer("replicas") ?? 1
+                return wanted == workload.object("status").integer("readyReplicas") ?? 0
+            }
+        }
+        try await look(budgets()) { budget in
+            budget.object("status").integer("disruptionsAllowed") ?? 0 > 0
+        }
+        // A deleted namespace still shows workloads whose pods are on their way out.
+        try await look("/api/v1/namespaces") { !$0.object("metadata").has("deletionTimestamp") }
+        try await look("/api/v1/pods") { !$0.object("metadata").has("deletionTimestamp") }
+        return missing
+    }
+}

@@ -1,0 +1,53 @@
+import Foundation
+import Testing
+
+extension Conformance {
+    /// The planner's word against the real scheduler and the real Eviction API, wave by wave and without the runner.
+    @Suite(.wholeLab) struct PlannedPlacementTests {
+        @Test func `what the ledger allows is never refused, and what the witness places never stays Pending`()
+            async throws
+        {
+            let lab = try LabCluster.required()
+            _ = try await IndependentClusterObserver.watching(lab) { observer in
+                var remaining = Set(lab.nodes)
+                while !remaining.isEmpty {
+                    // Plans anew for what is left: the scheduler need not have followed the last witness.
+                    let plan = try await lab.plan(for: remaining)
+                    #expect(plan.object("totals").integer("nodes") == remaining.count, "\(plan.objects("findings"))")
+                    let wave = try PlannedWave(#require(plan.objects("waves").first, "the plan has no wave"))
+                    try #require(!wave.nodes.isEmpty && wave.nodes.isSubset(of: remaining))
+                    try await wave.carryOut(on: lab, observer)
+                    remaining.subtract(wave.nodes)
+                }
+            }
+        }
+
+        /// Each has workloads of its own. `make soak` asks for more of them.
+        private static let clusters: ClosedRange<UInt64> =
+            1...(ProcessInfo.processInfo.environment["EVENKEEL_SOAK"] == nil ? 2 : 10)
+        private static let waves = 5
+
+        @Test(arguments: clusters)
+        func `random nodes leave workloads with random rules, and no pod stays Pending that has a place`(
+            seed: UInt64
+        )
+            async throws
+        {
+            let lab = try LabCluster.required()
+            var workloads = RandomWorkloads(seed: seed)
+            try await workloads.create(on: lab)
+            _ = try await IndependentClusterObserver.watching(lab) { observer in
+                var done = 0
+                for _ in 0..<(3 * Self.waves) where done < Self.waves {
+                    let plan = try await lab.plan(for: workloads.someNodes())
+                    // Where nothing may leave, the next nodes may.
+                    guard let first = plan.objects("waves").first else { continue }
+                    try await PlannedWave(first).carryOut(on: lab, observer)
+                    done += 1
+                }
+                #expect(done == Self.waves)
+            }
+            try await workloads.remove(from: lab)
+        }
+    }
+}

@@ -1,0 +1,189 @@
+import Availability
+import ClusterModel
+import Foundation
+import Planning
+import Reporting
+import Rollout
+import RunScenarios
+import Simulation
+import Storage
+import TestSupport
+
+/// A random night of a practice cluster: calm hours with mishaps around a campaign with faults and kills.
+struct RandomIncidentSimulation {
+    private(set) var campaign: VirtualTimeRun
+    private var random: SplitMix
+    private let apps: [RandomRunScenario.ScenarioWorkload]
+    private let zones: [String: String]
+    private var nodes: [String] { zones.keys.sorted() }
+    private(set) var start: Instant
+    private(set) var runStart: Instant
+
+    init(seed: UInt64) {
+        campaign = VirtualTimeRun(seed: seed, isPlanned: seed % 5 == 0, pace: seed % 3 == 0 ? .eager : .wave)
+        campaign.chronicle = SimulationRecording(seed: seed)
+        apps = RandomRunScenario(seed: seed).apps
+        zones = Dictionary(uniqueKeysWithValues: campaign.cluster.view().nodes.map { ($0.name, $0.zone ?? "") })
+        random = SplitMix(seed: seed ^ 0xA5A5)
+        start = campaign.cluster.now
+        runStart = start
+    }
+
+    var end: Instant { campaign.cluster.now }
+    var chronicle: SimulationRecording { campaign.chronicle ?? SimulationRecording(seed: 0) }
+    var events: [RecordedEvent] { campaign.events }
+
+    mutating func live() {
+        campaign.look(runIsThere: false)
+        for _ in 0..<12 { mishap() }
+        mend()
+        runStart = campaign.cluster.now
+        // A quarter of the runs die somewhere, and nobody resumes them.
+        _ = campaign.drive(dyingAfter: random.below(4) == 0 ? 30 + random.below(300) : .max)
+        let last = events.last?.at
+        campaign.chronicle?.die(lastEvent: last)
+        for _ in 0..<12 { mishap() }
+        let end = end
+        campaign.chronicle?.finish(at: end)
+    }
+
+    /// What the watcher wrote down, through its file.
+    func watched() async throws -> RecordedClusterHealth {
+        let folder = FileManager.default.temporaryDirectory.appending(path: "evenkeel-night-\(UUID().uuidString)")
+        defer { try? FileManager.default.removeItem(at: folder) }
+        let file = try ObservationDatabase.open(path: folder.appending(path: "observations.sqlite").path)
+        try await chronicle.watcher.save(to: file)
+        let watch = try await file.record(in: Interval(from: start, to: end))
+        try file.close()
+        return watch
+    }
+
+    /// What the run and the watcher wrote down.
+    func ledger(_ watch: RecordedClusterHealth) -> AvailabilityHistory {
+        var entry = AvailabilityHistory.RunEntry(run: run, plan: plan, events: events, samples: chronicle.samples)
+        entry.isAtWork = false
+        return AvailabilityHistory(cluster: "practice", watch: watch, runs: [entry], now: end)
+    }
+
+    func report(_ watch: RecordedClusterHealth) -> SingleRunReport {
+        let samples = chronicle.samples
+        return SingleRunReport(
+            run: run,
+            plan: plan,
+            events: events,
+            samples: samples,
+            watch: watch,
+            now: end,
+            isAtWork: false
+        )
+    }
+
+    private var run: RunRecord {
+        RunRecord(id: VirtualTimeRun.run, startedAt: runStart, startedBy: "ops@bastion", cluster: "practice", plan: "")
+    }
+
+    var plan: Plan {
+        Plan(
+            campaign: PlanRequest(purpose: .service),
+            policy: MaintenancePolicy(),
+            createdAt: runStart,
+            waves: campaign.waves,
+            findings: [],
+            bounds: PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 0)
+        )
+    }
+
+    /// A stretch of the night, or all of it.
+    var somePeriod: ReportPeriod {
+        var dice = random
+        let length = end.since(start).milliseconds
+        let from = dice.below(2) == 0 ? 0 : Int64(dice.below(Int(length / 2)))
+        let to = dice.below(2) == 0 ? length : length / 2 + Int64(dice.below(Int(length / 2)))
+        let interval = Interval(from: start + .milliseconds(from), to: start + .milliseconds(to))
+        return ReportPeriod(interval, name: "that night", zone: .gmt)
+    }
+
+    func zone(of node: String) -> String { zones[node, default: ""] }
+
+    // MARK: Mishaps
+
+    private static let budgets = "/apis/policy/v1/namespaces/shop/poddisruptionbudgets"
+
+    private mutating func mishap() {
+        let app = apps[random.below(apps.count)]
+        let node = nodes[random.below(nodes.count)]
+        switch random.below(9) {
+        case 0: campaign.cluster.reboot(node: node, duration: .seconds(5 + random.below(60)))
+        case 1, 2: scale(app, to: random.below(5))
+        case 3: change(app, to: ["maxUnavailable": FakeAPIJSONValue(random.below(3)), "minAvailable": .null])
+        case 4: change(app, to: ["maxUnavailable": .null, "minAvailable": "\(25 * random.below(5))%"])
+        case 5: toggleBudget(of: app)
+        case 6: toggle(app)
+        case 7: toggle(node)
+        default: break
+        }
+        for _ in 0..<random.below(5) { pass(.milliseconds(200 + random.below(20_000))) }
+    }
+
+    private mutating func pass(_ time: Duration) {
+        campaign.cluster.advance(to: end + time)
+        campaign.look(runIsThere: false)
+    }
+
+    /// All is there again before the campaign.
+    private mutating func mend() {
+        for node in nodes where !has(.node, "", node) { toggle(node) }
+        for app in apps {
+            if !has(kind(of: app), "shop", app.name) { toggle(app) }
+            scale(app, to: app.replicas)
+            pass(.seconds(90))
+            if !has(.budget, "shop", app.name) { toggleBudget(of: app) }
+        }
+        pass(.seconds(90))
+    }
+
+    private func has(_ kind: ResourceKind, _ namespace: String, _ name: String) -> Bool {
+        campaign.cluster.object(kind, ObjectKey(namespace: namespace, name: name)) != nil
+    }
+
+    private func kind(of app: RandomRunScenario.ScenarioWorkload) -> ResourceKind {
+        app.isOrdered ? .statefulSet : .deployment
+    }
+
+    private func path(of app: RandomRunScenario.ScenarioWorkload) -> String {
+        "/apis/apps/v1/namespaces/shop/\(app.isOrdered ? "statefulsets" : "deployments")/\(app.name)"
+    }
+
+    private mutating func scale(_ app: RandomRunScenario.ScenarioWorkload, to replicas: Int) {
+        campaign.cluster.send("PATCH", path(of: app), ["spec": ["replicas": FakeAPIJSONValue(replicas)]])
+    }
+
+    private mutating func change(_ app: RandomRunScenario.ScenarioWorkload, to rule: FakeAPIJSONValue) {
+        campaign.cluster.send("PATCH", "\(Self.budgets)/\(app.name)", ["spec": rule])
+    }
+
+    private mutating func toggle(_ node: String) {
+        if has(.node, "", node) {
+            campaign.cluster.send("DELETE", "/api/v1/nodes/\(node)")
+        } else {
+            campaign.cluster.create(.node(name: node, zone: zones[node]))
+        }
+    }
+
+    private mutating func toggle(_ app: RandomRunScenario.ScenarioWorkload) {
+        if has(kind(of: app), "shop", app.name) {
+            campaign.cluster.send("DELETE", path(of: app))
+        } else {
+            campaign.cluster.create(workload: app)
+        }
+    }
+
+    /// A budget comes only to an app that has pods: it belongs to the workloads whose pods it has selected.
+    private mutating func toggleBudget(of app: RandomRunScenario.ScenarioWorkload) {
+        if has(.budget, "shop", app.name) {
+            campaign.cluster.send("DELETE", "\(Self.budgets)/\(app.name)")
+        } else if campaign.cluster.objects(.pod).contains(where: { $0.object.app == app.name }) {
+            campaign.cluster.create(budget: app)
+        }
+    }
+}

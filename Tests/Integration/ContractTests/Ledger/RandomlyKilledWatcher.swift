@@ -1,0 +1,67 @@
+import Availability
+import ClusterModel
+import Storage
+import TestSupport
+
+@testable import Monitoring
+
+/// A watcher that is killed now and then and started again, without the time that a process would need.
+struct RandomlyKilledWatcher {
+    private struct ObservedSpan {
+        var seen: Interval
+        var changes: [WatchedHealthSample]
+    }
+
+    private static let beat = Duration.seconds(5)
+
+    private var state: HealthRecordingState?
+    private var spans: [ObservedSpan] = []
+    /// What a new process would read.
+    private var written: [WatchedHealthSample.Subject: WatchedHealthSample] = [:]
+    private var random: SplitMix
+
+    init(seed: UInt64) { random = SplitMix(seed: ~seed) }
+
+    /// When it looked, as far as it wrote it down.
+    var eyes: [Interval] { spans.map(\.seen) }
+
+    mutating func look(at cluster: Cluster, now: Instant) {
+        beat(until: now)
+        if state != nil, random.below(60) == 0 {
+            state = nil
+        } else if state != nil {
+            state?.look(at: cluster, now: now)
+        } else if spans.isEmpty || random.below(4) == 0 {
+            state = HealthRecordingState(known: Array(written.values))
+            state?.look(at: cluster, now: now)
+            spans.append(ObservedSpan(seen: Interval(from: now, to: now), changes: []))
+            write(at: now)
+        }
+    }
+
+    mutating func finish(at now: Instant) {
+        beat(until: now)
+        write(at: now)
+    }
+
+    func save(to file: ObservationDatabase) async throws {
+        for span in spans {
+            let id = try await file.beginSpan(span.changes, at: span.seen.start)
+            try await file.extendSpan(id, with: [], until: span.seen.end)
+        }
+    }
+
+    private mutating func beat(until now: Instant) {
+        while state != nil, let last = spans.last?.seen.end, last + Self.beat <= now { write(at: last + Self.beat) }
+    }
+
+    private mutating func write(at now: Instant) {
+        guard let (changes, until) = state?.take(now: now) else { return }
+        spans[spans.count - 1].changes += changes
+        spans[spans.count - 1].seen.end = until
+        for var change in changes {
+            change.workloads = Set(change.workloads + (written[change.subject]?.workloads ?? [])).sorted()
+            written[change.subject] = change
+        }
+    }
+}

@@ -1,0 +1,224 @@
+import ClusterModel
+import Planning
+import Rollout
+
+/// The figures of both reports, each under its path in the JSON, in which a thing's name stands for its place.
+extension ReferenceCalculation {
+    var runFigures: [String: Double] {
+        var all = FiguresByPath()
+        let sums = apps.map { ($0, self.sums(app: $0, from: run.from, to: run.to)) }
+        for (app, sums) in sums {
+            all["workloads.shop/\(app)"] = [
+                "secondsBelowBudget": seconds(sums.below), "secondsDown": seconds(sums.down),
+                "secondsUnobserved": seconds(sums.unobserved), "outages": Double(sums.outages.count),
+            ]
+        }
+        for (name, passage) in passages {
+            all["nodes.\(name)"] = passage.figures
+            for (step, times) in Dictionary(grouping: passage.steps, by: \.name) {
+                all["nodes.\(name).steps.\(step)"] = [
+                    "attempts": Double(times.reduce(0) { $0 + $1.report.attempts }),
+                    "seconds": seconds(times.reduce(0) { $0 + $1.to - $1.from }),
+                ]
+            }
+        }
+        let total = AvailabilitySums.total(sums.map(\.1))
+        all["totals"] = [
+            "nodes": Double(passages.count), "returned": Double(returned), "failed": Double(failed),
+            "waves": Double(Set(finishedWaves).count), "evictions": Double(evictions),
+            "secondsBelowBudget": seconds(total.below), "secondsDown": seconds(total.down),
+            "duration": seconds(run.to - run.from),
+        ]
+        all[""] = ["evictions": Double(evictions), "refusals": Double(count("evictionRefused"))]
+        all["", "mttr"] = total.meanTimeToRepair
+        all["", "movesPerPod"] = movesPerPod
+        all["", "nodeMeanTimeOut"] = meanTimeOut
+        addRebalance(&all)
+        return all.values
+    }
+
+    /// How full the nodes were only the run can tell; how many pods moved is counted here.
+    private func addRebalance(_ all: inout FiguresByPath) {
+        let sums = night.events.compactMap { if case .rebalanced(let sum) = $0.event { sum } else { nil } }
+        guard let sum = sums.first else { return }
+        let moved = night.events.count { if case .relocated(_, hasLeft: true) = $0.event { true } else { false } }
+        all["rebalance"] = ["pods": Double(moved)]
+        for (name, fullness) in [("before", sum.before), ("after", sum.after)] {
+            all["rebalance.\(name)"] = ["most": Double(fullness.most), "least": Double(fullness.least)]
+        }
+    }
+
+    /// Of the report on a period, with an objective that promises 99.95 % over `window`.
+    func periodFigures(from start: Int64, to end: Int64) -> [String: Double] {
+        var all = FiguresByPath()
+        let sums = apps(from: start, to: end).map { ($0, presentSums(app: $0, from: start, to: end)) }
+        for (app, sums) in sums { add(sums, to: "workloads.shop/\(app)", &all) }
+        all["totals"] = AvailabilitySums.total(sums.map(\.1)).figures
+        addNodes(from: start, to: end, &all)
+        addObservation(from: start, to: end, &all)
+        addObjective(from: min(start, end - window), to: end, &all)
+        if hasRun(from: start, to: end) { addRun(&all) }
+        addSteps(from: start, to: end, &all)
+        all["period"] = ["seconds": seconds(end - start)]
+        return all.values
+    }
+
+    // MARK: Of a period
+
+    private func add(_ sums: AvailabilitySums, to path: String, _ all: inout FiguresByPath) {
+        all["\(path).figures"] = sums.figures
+        for (index, outage) in sums.outages.enumerated() {
+            all["\(path).outages.\(index)"] = ["seconds": seconds(outage.length)]
+        }
+    }
+
+    private func addNodes(from start: Int64, to end: Int64, _ all: inout FiguresByPath) {
+        var zones: [String: [(sums: AvailabilitySums, out: Int64)]] = [:]
+        var (services, failed) = (0, 0)
+        for node in nodes(from: start, to: end) {
+            let sums = presentSums(node: node, from: start, to: end)
+            let begun = (passages[node]?.absences ?? []).filter { start <= $0.from && $0.from < end }
+            let out = slices.filter { $0.from >= start && $0.to <= end && $0.out.contains(node) }
+                .reduce(0) { $0 + $1.length }
+            add(sums, to: "nodes.\(node)", &all)
+            all["nodes.\(node)"] = [
+                "secondsOutOfService": seconds(out), "services": Double(begun.count),
+                "failed": Double(begun.count(where: \.hasFailed)),
+            ]
+            services += begun.count
+            failed += begun.count(where: \.hasFailed)
+            zones[night.zone(of: node), default: []].append((sums, out))
+        }
+        all["changes"] = ["services": Double(services), "failed": Double(failed)]
+        all["changes", "failureRate"] = share(Int64(failed), of: Int64(services))
+        for (zone, members) in zones {
+            all["zones.\(zone).figures"] = AvailabilitySums.total(members.map(\.sums)).figures
+            all["zones.\(zone)"] = [
+                "nodes": Double(members.count), "secondsOutOfService": seconds(members.reduce(0) { $0 + $1.out }),
+            ]
+        }
+    }
+
+    private func addObservation(from start: Int64, to end: Int64, _ all: inout FiguresByPath) {
+        let seen = slices.filter { $0.from >= start && $0.to <= end && $0.isLookedAt }.reduce(0) { $0 + $1.length }
+        all["observation"] = ["secondsObserved": seconds(seen), "secondsUnobserved": seconds(end - start - seen)]
+    }
+
+    /// What the apps went through while they were there, and how long that was.
+    private func promised(_ apps: [String], from start: Int64, to end: Int64) -> (total: AvailabilitySums, time: Int64)
+    {
+        let times = apps.map { presence(of: $0, from: start, to: end) }
+        let total = AvailabilitySums.total(zip(apps, times).map { sums(app: $0, from: $1.from, to: $1.to) })
+        return (total, times.reduce(0) { $0 + $1.to - $1.from })
+    }
+
+    /// The promise speaks of the `window` up to `end`; it is judged from `start` on.
+    private func addObjective(from start: Int64, to end: Int64, _ all: inout FiguresByPath) {
+        let path = "objectives.shop/*"
+        let members = apps(from: start, to: end)
+        let (total, whole) = promised(members, from: start, to: end)
+        func budget(_ spent: Int64, _ counted: Int64, of time: Int64) -> [String: Double] {
+            let allowed = seconds(time) * 0.0005
+            var budget = [
+                "secondsAllowed": allowed, "secondsSpent": seconds(spent), "secondsLeft": allowed - seconds(spent),
+            ]
+            budget["spentShare"] = allowed > 0 ? seconds(spent) / allowed : nil
+            budget["availability"] = share(counted - spent, of: counted)
+            return budget
+        }
+        let counted = budget(total.down, total.observed, of: whole)
+        all["\(path).counted"] = counted
+        all["\(path).withPlanned"] = counted
+        all["\(path).withoutPlanned"] = budget(
+            total.down - total.downPlanned,
+            total.observed - total.downPlanned,
+            of: whole - total.downPlanned
+        )
+        all[path] = [
+            "target": 0.9995, "windowSeconds": seconds(window), "secondsUnobserved": seconds(total.unobserved),
+        ]
+        all[path, "availability"] = share(total.observed - total.down, of: total.observed)
+        all[path, "coverage"] = share(total.observed, of: total.possible)
+        let latest = promised(members, from: end - window, to: end)
+        guard let rate = budget(latest.total.down, latest.total.observed, of: latest.time)["spentShare"] else { return }
+        all["\(path).burnRates.0"] = ["seconds": seconds(window), "rate": rate]
+    }
+
+    private func addRun(_ all: inout FiguresByPath) {
+        let path = "runs.\(VirtualTimeRun.run)"
+        all[path] = [
+            "seconds": seconds(run.to - run.from), "nodes": Double(passages.count), "returned": Double(returned),
+            "failed": Double(failed), "evictions": Double(evictions), "refusals": Double(count("evictionRefused")),
+            "retries": 0, "secondsWaiting": seconds(waiting),
+        ]
+        all[path, "nodeMeanTimeOut"] = meanTimeOut
+        all[path, "movesPerPod"] = movesPerPod
+        for (name, passage) in passages { all["\(path).services.\(name)"] = passage.figures }
+    }
+
+    private func addSteps(from start: Int64, to end: Int64, _ all: inout FiguresByPath) {
+        let steps = passages.values.flatMap(\.steps).filter { start <= $0.to && $0.to < end }
+        let lengths = steps.map { $0.to - $0.from }.sorted()
+        guard let longest = lengths.last, hasRun(from: start, to: end) else { return }
+        all["steps.service"] = [
+            "count": Double(steps.count), "failed": 0, "retries": 0,
+            "secondsMedian": seconds(lengths[(lengths.count - 1) / 2]), "secondsLongest": seconds(longest),
+        ]
+        all["steps.service", "secondsMean"] = mean(lengths)
+    }
+
+    // MARK: Of the run
+
+    /// Whether it has a part in this time, be it only a moment.
+    private func hasRun(from start: Int64, to end: Int64) -> Bool {
+        run.from < end && max(run.to, run.from + 1) > start
+    }
+
+    private var returned: Int { passages.values.count { $0.isReturned && !$0.hasFailed } }
+    private var failed: Int { passages.values.count(where: \.hasFailed) }
+    private var meanTimeOut: Double? { mean(passages.values.filter { !$0.absences.isEmpty }.map(\.out)) }
+
+    private var evictions: Int {
+        Set(night.events.compactMap { if case .evictionAdmitted(_, _, let uid) = $0.event { uid } else { nil } }).count
+    }
+
+    private var finishedWaves: [Int] {
+        night.events.compactMap { if case .waveFinished(let wave) = $0.event { wave } else { nil } }
+    }
+
+    private var movesPerPod: Double? {
+        let pods = Set(night.plan.waves.flatMap { $0.moves.map(\.pod) }).count
+        let isFinished =
+            night.events.last { ["halted", "finished", "resumed"].contains($0.event.word) }?.event == .finished
+        return pods > 0 && isFinished ? Double(evictions) / Double(pods) : nil
+    }
+
+    /// From a wave's end, or the resumption after it, to the next one's begin.
+    private var waiting: Int64 {
+        let marks = night.events.filter { ["waveFinished", "waveAdmitted", "resumed"].contains($0.event.word) }
+        return marks.indices.dropFirst().reduce(0) { sum, index in
+            guard marks[index].event.word == "waveAdmitted", marks[index - 1].event.word != "waveAdmitted" else {
+                return sum
+            }
+            let wasBetween = marks[..<index].last { $0.event.word != "resumed" }?.event.word == "waveFinished"
+            return sum + (wasBetween ? marks[index].at.milliseconds - marks[index - 1].at.milliseconds : 0)
+        }
+    }
+
+    private func count(_ word: String) -> Int { night.events.count { $0.event.word == word } }
+}
+
+/// Numbers by their path.
+struct FiguresByPath {
+    private(set) var values: [String: Double] = [:]
+
+    subscript(path: String) -> [String: Double] {
+        get { [:] }
+        set { for (key, value) in newValue { self[path, key] = value } }
+    }
+
+    subscript(path: String, key: String) -> Double? {
+        get { values[path.isEmpty ? key : "\(path).\(key)"] }
+        set { values[path.isEmpty ? key : "\(path).\(key)"] = newValue }
+    }
+}

@@ -1,0 +1,284 @@
+import Availability
+import ClusterModel
+import Planning
+import Rollout
+
+/// Every figure of a night by a second way: the time is cut where anything changes, and each piece is looked at by itself.
+struct ReferenceCalculation {
+    private(set) var slices: [TimeSlice]
+    var passages: [String: ReferenceNodeTimeline]
+    /// By node: when it was cordoned, and the run has written nothing of that.
+    private var strangeCordons: [String: [(from: Int64, to: Int64)]] = [:]
+    let apps: [String]
+    /// The run's begin and end.
+    let run: (from: Int64, to: Int64)
+    let night: RandomIncidentSimulation
+    /// The milliseconds that the objective speaks of.
+    let window: Int64 = 1_800_000
+
+    /// For a report on the time between these two.
+    init(_ night: RandomIncidentSimulation, from start: Int64, to end: Int64) {
+        let chronicle = night.chronicle
+        let events = night.events
+        let conclusion = Self.end(of: events)
+        let runEnd = conclusion ?? Self.lastEntry(of: night)
+        var passages: [String: ReferenceNodeTimeline] = [:]
+        for name in night.plan.waves.flatMap(\.nodes) {
+            passages[name] = ReferenceNodeTimeline(name, events, end: runEnd, now: night.end.milliseconds)
+        }
+        self.night = night
+        self.passages = passages
+        run = (min(night.runStart.milliseconds, events.first?.at.milliseconds ?? .max), runEnd)
+        apps = Set(chronicle.looks.flatMap(\.apps.keys)).sorted()
+
+        let (runEyes, watcherEyes) = (chronicle.runEyes, chronicle.watcher.eyes)
+        var cuts = Set([start, end, end - window, run.from, run.to])
+        cuts.formUnion(chronicle.looks.map(\.at.milliseconds))
+        for absence in passages.values.flatMap(\.absences) { cuts.formUnion([absence.from, absence.to]) }
+        for eye in runEyes + watcherEyes { cuts.formUnion([eye.start.milliseconds, eye.end.milliseconds]) }
+        let ordered = cuts.sorted()
+        var looks = chronicle.looks[...]
+        slices = zip(ordered, ordered.dropFirst()).compactMap { from, to -> TimeSlice? in
+            while let next = looks.dropFirst().first, next.at.milliseconds <= from { looks.removeFirst() }
+            guard let look = looks.first, look.at.milliseconds <= from else { return nil }
+            let at = Instant(milliseconds: from)
+            return TimeSlice(
+                from: from,
+                to: to,
+                runLooks: runEyes.contains { $0.start <= at && at < $0.end },
+                watcherLooks: watcherEyes.contains { $0.start <= at && at < $0.end },
+                look: look
+            )
+        }
+        holdNodes()
+    }
+
+    /// Says of each slice which nodes were out of service then. One that the run left cordoned is back when a watcher sees that.
+    private mutating func holdNodes() {
+        for (name, passage) in passages {
+            var passage = passage
+            for (place, absence) in passage.absences.enumerated() where absence.back > absence.to {
+                passage.absences[place].back = returnSeen(of: name, after: absence)
+            }
+            passages[name] = passage
+            hold(name, passage.absences.map { ($0.from, $0.back) })
+        }
+        for name in Set(slices.flatMap(\.look.cordoned)) {
+            let own = passages[name]?.absences ?? []
+            let others = cordonsSeen(of: name).filter { cordon in
+                !own.contains { $0.from - 5000 <= cordon.from && cordon.from < $0.back }
+            }
+            strangeCordons[name] = others
+            hold(name, others)
+        }
+    }
+
+    private mutating func hold(_ node: String, _ times: [(from: Int64, to: Int64)]) {
+        for time in times {
+            for index in slices.indices where time.from <= slices[index].from && slices[index].from < time.to {
+                slices[index].out.insert(node)
+            }
+        }
+    }
+
+    /// What a watcher saw, each from its first sight to its last one.
+    private func cordonsSeen(of node: String) -> [(from: Int64, to: Int64)] {
+        var cordons: [(from: Int64, to: Int64)] = []
+        var goesOn = false
+        for slice in slices where slice.watcherLooks {
+            let isCordoned = slice.look.cordoned.contains(node)
+            if isCordoned, goesOn { cordons[cordons.count - 1].to = slice.to }
+            if isCordoned, !goesOn { cordons.append((slice.from, slice.to)) }
+            goesOn = isCordoned
+        }
+        return cordons
+    }
+
+    /// What is seen within five seconds of the cordon may be older than that.
+    private func returnSeen(of node: String, after absence: ReferenceNodeTimeline.CordonPeriod) -> Int64 {
+        let isBack = slices.map { $0.watcherLooks && !$0.look.cordoned.contains(node) }
+        let first = max(absence.to, absence.from + 5000)
+        guard var place = slices.indices.first(where: { slices[$0].to > first && isBack[$0] }) else {
+            return absence.back
+        }
+        while place > 0, isBack[place - 1] { place -= 1 }
+        return max(absence.to, slices[place].from)
+    }
+
+    /// Its last end, where it was not taken up again.
+    private static func end(of events: [RecordedEvent]) -> Int64? {
+        guard let last = events.last(where: { ["halted", "finished", "resumed"].contains($0.event.word) }) else {
+            return nil
+        }
+        return last.event.word == "resumed" ? nil : last.at.milliseconds
+    }
+
+    /// When the run wrote something for the last time.
+    private static func lastEntry(of night: RandomIncidentSimulation) -> Int64 {
+        let times = [night.events.last?.at, night.chronicle.samples.last?.at].compactMap(\.self)
+        return max(night.runStart, times.max() ?? night.runStart).milliseconds
+    }
+
+    /// The apps that have a part in this time.
+    func apps(from start: Int64, to end: Int64) -> [String] {
+        apps.filter { app in
+            let seen = slices.filter { $0.from >= start && $0.to <= end && $0.isLookedAt }
+            return seen.isEmpty || seen.contains { ($0.look.apps[app]?.wanted ?? 0) > 0 }
+        }
+    }
+
+    /// The nodes that were there in this time, were missed, or were held out of service.
+    func nodes(from start: Int64, to end: Int64) -> [String] {
+        Set(slices.flatMap(\.look.nodes.keys)).filter { node in
+            let inside = slices.filter { $0.from >= start && $0.to <= end }
+            let seen = inside.filter(\.watcherLooks)
+            let last = lastSight(of: node)
+            return seen.isEmpty || inside.contains { $0.out.contains(node) }
+                || seen.contains { $0.look.nodes[node] != nil || $0.from < last }
+        }.sorted()
+    }
+
+    private func lastSight(of node: String) -> Int64 {
+        slices.last { $0.watcherLooks && $0.look.nodes[node] != nil }?.from ?? .min
+    }
+
+    /// While it was there.
+    func presentSums(app: String, from start: Int64, to end: Int64) -> AvailabilitySums {
+        let time = presence(of: app, from: start, to: end)
+        return sums(app: app, from: time.from, to: time.to)
+    }
+
+    /// While it was there.
+    func presentSums(node: String, from start: Int64, to end: Int64) -> AvailabilitySums {
+        let time = presence(ofNode: node, from: start, to: end)
+        return sums(node: node, from: time.from, to: time.to)
+    }
+
+    func sums(app: String, from start: Int64, to end: Int64) -> AvailabilitySums {
+        let first = firstSight(of: app)
+        return AvailabilitySums(
+            slices,
+            from: start,
+            to: end,
+            standing: { slice in
+                if slice.from < first { return .unknown }
+                if !slice.isLookedAt { return .unobserved }
+                return slice.look.apps[app].map { $0.healthy == 0 && $0.wanted > 0 } ?? false ? .down : .up
+            },
+            isBelow: { slice in
+                slice.isLookedAt && slice.look.budgets[app].map { $0.healthy < $0.wanted } ?? false
+            },
+            maintenance: moves(of: app)
+        )
+    }
+
+    /// The run says what it saw at once, a watcher only what it vouches for.
+    private func firstSight(of app: String) -> Int64 {
+        let runBegin = night.chronicle.runEyes.first?.start.milliseconds ?? .max
+        return min(runBegin, watchBegin { $0.apps[app] != nil })
+    }
+
+    /// Up to where, on both sides of the time in which the app wanted pods, nobody can say that it was not there.
+    func presence(of app: String, from start: Int64, to end: Int64) -> (from: Int64, to: Int64) {
+        let first = firstSight(of: app)
+        let seen = slices.filter { $0.from >= start && $0.to <= end && $0.isLookedAt }
+        let isThere = seen.map { $0.from >= first && ($0.look.apps[app]?.wanted ?? 0) > 0 }
+        return presence(seen, isThere, from: start, to: end)
+    }
+
+    /// The same of a node, which only the watcher sees; before it was seen, also the run can tell that it was not there.
+    private func presence(ofNode node: String, from start: Int64, to end: Int64) -> (from: Int64, to: Int64) {
+        let first = watchBegin { $0.nodes[node] != nil }
+        let last = lastSight(of: node)
+        let seen = slices.filter {
+            $0.from >= start && $0.to <= end && ($0.from < first ? $0.isLookedAt : $0.watcherLooks)
+        }
+        let isThere = seen.map { $0.from >= first && $0.from <= last }
+        return presence(seen, isThere, from: start, to: end)
+    }
+
+    private func presence(
+        _ seen: [TimeSlice],
+        _ isThere: [Bool],
+        from start: Int64,
+        to end: Int64
+    ) -> (from: Int64, to: Int64) {
+        guard let come = isThere.firstIndex(of: true), let last = isThere.lastIndex(of: true) else {
+            return (seen.isEmpty ? start : end, end)
+        }
+        return (come > 0 ? seen[come - 1].to : start, last + 1 < seen.count ? seen[last + 1].from : end)
+    }
+
+    /// From each eviction of the app's pods until as many as before were seen to be healthy after it, but at most until 15
+    /// minutes after the run's work on the node. Both ends are 5 seconds wider.
+    private func moves(of app: String) -> [(from: Int64, to: Int64)] {
+        let slack: Int64 = 5000
+        let first = firstSight(of: app)
+        let seen = slices.filter { $0.isLookedAt && $0.from >= first }
+        return night.events.enumerated().compactMap { place, entry in
+            let uid: String
+            switch entry.event {
+            case .evictionAdmitted(_, let pod, let id) where pod.name.hasPrefix(app + "-"): uid = id
+            case .deletionAdmitted(_, let pod, let id, _) where pod.name.hasPrefix(app + "-"): uid = id
+            default: return nil
+            }
+            let asked = entry.at.milliseconds
+            let before = seen.filter { $0.to > asked - slack && $0.from <= asked }
+                .map { $0.look.apps[app]?.healthy ?? 0 }.max()
+            if before == 0 { return nil }
+            let end = night.events.dropFirst(place).first {
+                if case .podGone(_, _, uid) = $0.event { true } else { false }
+            }
+            let gone = (end?.at.milliseconds ?? asked) + slack
+            let healed = seen.first { slice in
+                let (healthy, wanted) = slice.look.apps[app].map { ($0.healthy, $0.wanted) } ?? (0, 0)
+                return slice.to > gone && (healthy >= wanted || before.map { healthy >= $0 } ?? false)
+            }
+            let limit = lastWork(after: place) + 900_000
+            return (asked - slack, min(limit, healed.map { max($0.from, gone) } ?? limit))
+        }
+    }
+
+    /// When the run gave the node of this event back, or stopped.
+    private func lastWork(after place: Int) -> Int64 {
+        let events = night.events
+        let node = events[place].event.node
+        for (entry, next) in zip(events.dropFirst(place), events.dropFirst(place + 1)) {
+            let word = next.event.word
+            if ["takenUp", "resumed"].contains(word) { return entry.at.milliseconds }
+            let isBack =
+                ["uncordoned", "left", "skipped", "retired", "deleted"].contains(word) && next.event.node == node
+            if isBack || ["halted", "finished", "aborted"].contains(word) { return next.at.milliseconds }
+        }
+        return events[events.count - 1].at.milliseconds
+    }
+
+    /// Only the watcher looks at nodes.
+    private func sums(node: String, from start: Int64, to end: Int64) -> AvailabilitySums {
+        let first = watchBegin { $0.nodes[node] != nil }
+        let last = lastSight(of: node)
+        return AvailabilitySums(
+            slices,
+            from: start,
+            to: end,
+            standing: { slice in
+                if slice.from < first { return .unknown }
+                if !slice.watcherLooks { return .unobserved }
+                // One that is away and comes back was missed.
+                return slice.look.nodes[node] ?? (slice.from > last) ? .up : .down
+            },
+            maintenance: (passages[node]?.absences.map { (from: $0.from, to: $0.to + 5000) } ?? [])
+                + strangeCordons[node, default: []].map { (from: $0.from, to: $0.to + 5000) }
+        )
+    }
+
+    /// When a watcher begins to vouch for a thing that it has seen, be it by a look after which it was killed.
+    private func watchBegin(of has: (TrueClusterState) -> Bool) -> Int64 {
+        let eyes = night.chronicle.watcher.eyes
+        let sight = night.chronicle.looks.first { look in
+            has(look) && eyes.contains { $0.start == look.at || $0.start < look.at && look.at < $0.end }
+        }
+        guard let sight else { return .max }
+        return slices.first { $0.watcherLooks && $0.from >= sight.at.milliseconds }?.from ?? .max
+    }
+}

@@ -1,0 +1,110 @@
+import ClusterModel
+import Rollout
+
+/// A node's way through a run, by pairing each of its events with the one that ended what it began.
+struct ReferenceNodeTimeline {
+    /// From cordon to uncordon, or to the run's end; the events between, and whether it failed.
+    struct CordonPeriod {
+        var from: Int64
+        var to: Int64
+        /// Later than `to` where the run left the node cordoned: until somebody saw it back, or the report was made.
+        var back: Int64
+        var hasFailed: Bool
+    }
+
+    struct TimedStep {
+        var name: String
+        var from: Int64
+        var to: Int64
+        var report: StepReport
+    }
+
+    private typealias IndexedEvent = (place: Int, at: Int64, event: RunEvent)
+
+    var absences: [CordonPeriod] = []
+    private(set) var steps: [TimedStep] = []
+    private(set) var parts: [String: Int64] = [:]
+    private(set) var evictions = 0
+    private(set) var isReturned = false
+    private(set) var hasFailed = false
+
+    /// Up to when the run's own report counts it as out of service.
+    private(set) var out: Int64 = 0
+
+    /// - Parameters:
+    ///   - end: of the run.
+    ///   - now: when the report is made.
+    init(_ name: String, _ events: [RecordedEvent], end: Int64, now: Int64) {
+        let all = events.enumerated().map { IndexedEvent($0.offset, $0.element.at.milliseconds, $0.element.event) }
+        let own = all.filter { $0.event.node == name }
+        evictions =
+            Set(own.compactMap { if case .evictionAdmitted(_, _, let uid) = $0.event { uid } else { nil } }).count
+        var rest = own[...]
+        while let begin = rest.firstIndex(where: { $0.event.word == "cordoned" }) {
+            let stop = rest[begin...].firstIndex { ["uncordoned", "foundOpen"].contains($0.event.word) }
+            let inside = rest[begin..<(stop ?? rest.endIndex)]
+            // One that was found in service has been out for as long as the run had to do with it.
+            let to = stop.map { own[own[$0].event.word == "foundOpen" ? $0 - 1 : $0].at } ?? end
+            let back = stop == nil ? now : to
+            let hasFailed = inside.contains { $0.event.word == "nodeFailed" }
+            absences.append(CordonPeriod(from: rest[begin].at, to: to, back: back, hasFailed: hasFailed))
+            out += back - rest[begin].at
+            measure(Array(inside), until: to)
+            if let stop,
+                inside.last(where: { ["drained", "verified"].contains($0.event.word) })?.event.word == "verified"
+            {
+                isReturned = true
+                let after = all[own[stop].place...].first {
+                    $0.event.word == "waveFinished" || $0.event.word == "recovered" && $0.event.node == name
+                }
+                parts["recovery", default: 0] += (after?.at ?? end) - own[stop].at
+            }
+            rest = rest[(stop.map { $0 + 1 } ?? rest.endIndex)...]
+        }
+        let lastResumption = all.last { $0.event.word == "resumed" }?.place ?? -1
+        hasFailed = own.contains { $0.event.word == "nodeFailed" && $0.place > lastResumption }
+    }
+
+    /// The parts of an absence, each from its mark to the next.
+    private mutating func measure(_ entries: [IndexedEvent], until end: Int64) {
+        let marks = entries.filter { ["drained", "verified"].contains($0.event.word) }
+        parts["drain", default: 0] += (marks.first?.at ?? end) - entries[0].at
+        for (index, mark) in marks.enumerated() {
+            let next = index + 1 < marks.count ? marks[index + 1] : nil
+            parts[mark.event.word == "drained" ? "service" : "return", default: 0] += (next?.at ?? end) - mark.at
+            guard mark.event.word == "drained", let next, next.event.word == "verified" else { continue }
+            let last = entries.last { $0.place < next.place && ["drained", "stepFinished"].contains($0.event.word) }
+            parts["verify", default: 0] += next.at - (last?.at ?? next.at)
+        }
+        for entry in entries {
+            guard case .stepFinished(_, _, let report) = entry.event else { continue }
+            let before = entries.last { $0.place < entry.place && ["drained", "stepFinished"].contains($0.event.word) }
+            steps.append(TimedStep(name: report.name, from: before?.at ?? entry.at, to: entry.at, report: report))
+        }
+    }
+
+    /// The figures by their names in the JSON.
+    var figures: [String: Double] {
+        var figures = ["outOfService": seconds(out), "evictions": Double(evictions)]
+        for part in ["drain", "service", "reboot", "verify", "return", "recovery"] {
+            figures[part] = seconds(parts[part, default: 0])
+        }
+        return figures
+    }
+}
+
+extension RunEvent {
+    /// Its case's name.
+    var word: String { String("\(self)".prefix { $0.isLetter }) }
+
+    fileprivate var node: String? {
+        switch self {
+        case .cordoned(let node), .drained(let node), .verified(let node), .uncordoned(let node),
+            .stepFinished(let node, _, _), .nodeFailed(let node, _, _), .evictionAdmitted(let node, _, _),
+            .recovered(let node), .foundOpen(let node), .podGone(let node, _, _),
+            .evictionRefused(let node, _, _, _, _):
+            node
+        default: nil
+        }
+    }
+}

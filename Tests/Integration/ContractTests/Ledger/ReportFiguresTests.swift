@@ -1,0 +1,99 @@
+import Availability
+import ClusterModel
+import Foundation
+import Reporting
+import Simulation
+import TestSupport
+import Testing
+
+/// A thousand random nights of the practice cluster in virtual time: every number of both reports against a second
+/// calculation that shares nothing with the first, from what really was so.
+struct ReportFiguresTests {
+    private static let blocks = TestThoroughness.cases(2, of: 10)
+    private static let count =
+        VirtualTimeRunTests.environment("EVENKEEL_CAMPAIGNS") ?? UInt64(TestThoroughness.cases(6, of: 1000))
+    private static let objective = NamedObjective(
+        name: "shop/*",
+        objective: AvailabilityObjective(availability: 0.9995, window: .seconds(1800)),
+        matches: { $0.namespace == "shop" }
+    )
+
+    @Test(arguments: 0..<UInt64(blocks))
+    func `every figure equals that of a second calculation`(block: UInt64) async throws {
+        var (down, below, unseen) = (0.0, 0.0, 0.0)
+        for seed in stride(from: block + 1, through: Self.count, by: Self.blocks) {
+            var night = RandomIncidentSimulation(seed: seed)
+            night.live()
+            let period = night.somePeriod
+            let (start, end) = (period.interval.start.milliseconds, period.interval.end.milliseconds)
+            let reckoning = ReferenceCalculation(night, from: start, to: end)
+            let watch = try await night.watched()
+            try compare(night.report(watch), reckoning.runFigures, "seed \(seed), run")
+            let ledger = night.ledger(watch)
+            let report = ledger.report(on: period, objectives: [Self.objective])
+            try compare(report.withoutDrawings, reckoning.periodFigures(from: start, to: end), "seed \(seed), period")
+            if let node = reckoning.passages.keys.min() {
+                let part = ledger.report(on: period, about: .node(node))
+                try compare(part, reckoning.figures(ofNode: node, from: start, to: end), "seed \(seed), \(node)")
+            }
+            if let app = reckoning.apps.first {
+                let part = ledger.report(on: period, about: .workloads { $0.name == app }).withoutDrawings
+                try compare(part, reckoning.figures(ofApp: app, from: start, to: end), "seed \(seed), \(app)")
+            }
+            down += report.totals.secondsDown
+            below += report.totals.secondsBelowBudget
+            unseen += report.totals.secondsUnobserved
+        }
+        // Nights in which nothing happened would prove nothing.
+        #expect(down > 0 && below > 0 && unseen > 0)
+    }
+
+    private func compare(_ report: some Encodable, _ expected: [String: Double], _ what: String) throws {
+        let found = try numbers(in: report)
+        let wrong = Set(found.keys).union(expected.keys).sorted().filter { path in
+            guard let one = found[path], let other = expected[path] else { return true }
+            // Lengths are cut to the millisecond.
+            return abs(one - other) > 0.001_001
+        }
+        let texts = wrong.prefix(12).map { "\($0): \(text(found[$0])), and not \(text(expected[$0]))" }
+        #expect(wrong.isEmpty, "\(what): \(wrong.count) of \(expected.count)\n\(texts.joined(separator: "\n"))")
+    }
+
+    private func text(_ value: Double?) -> String { value.map { "\($0)" } ?? "nothing" }
+}
+
+extension PeriodReport {
+    /// They have thousands of moments, and no figures.
+    fileprivate var withoutDrawings: PeriodReport {
+        var report = self
+        for place in workloads.indices { report.workloads[place].readiness = nil }
+        return report
+    }
+}
+
+/// The numbers of a report's JSON by their path, in which a thing's name stands for its place.
+private func numbers(in report: some Encodable) throws -> [String: Double] {
+    let json = try FakeAPIJSONValue(parsing: Array(JSONEncoder().encode(report)))
+    var numbers: [String: Double] = [:]
+    func walk(_ value: FakeAPIJSONValue, _ path: [String]) {
+        switch value {
+        case .integer(let number): numbers[path.joined(separator: ".")] = Double(number)
+        case .number(let number): numbers[path.joined(separator: ".")] = number
+        case .array(let elements):
+            for (index, element) in elements.enumerated() { walk(element, path + [name(of: element) ?? "\(index)"]) }
+        case .object(let object):
+            // Drawings, what only says which wave it was, and the part of the totals that is older than the run.
+            let others = ["spending", "spans", "waves", "wave"] + (path.isEmpty ? ["before"] : [])
+            for member in object.members where !others.contains(member.key) || path == ["totals"] {
+                walk(member.value, path + [member.key])
+            }
+        case .null, .bool, .string: break
+        }
+    }
+    walk(json, [])
+    return numbers
+}
+
+private func name(of element: FakeAPIJSONValue) -> String? {
+    ["workload", "node", "zone", "id", "name"].lazy.compactMap { element[$0]?.string }.first
+}

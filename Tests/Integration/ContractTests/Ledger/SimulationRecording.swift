@@ -1,0 +1,91 @@
+import Availability
+import ClusterModel
+import Rollout
+import Simulation
+
+@testable import Execution
+
+/// What a run and a watcher write down of a practice cluster, and beside it what was so and who looked when.
+struct SimulationRecording {
+    private(set) var looks: [TrueClusterState] = []
+    /// What the run saw.
+    private(set) var samples: [RunHealthSample] = []
+    /// When the run looked.
+    private(set) var runEyes: [Interval] = []
+    private(set) var watcher: RandomlyKilledWatcher
+
+    private var meter = HealthSampler()
+    private var runLooksSince: Instant?
+
+    init(seed: UInt64) { watcher = RandomlyKilledWatcher(seed: seed) }
+
+    /// Whoever can look at the cluster does.
+    mutating func look(at cluster: FakeKubernetes, _ view: Cluster, runIsThere: Bool) {
+        looks.append(TrueClusterState(at: cluster))
+        watcher.look(at: view, now: cluster.now)
+        guard runIsThere else { return }
+        samples += meter.samples(of: view, at: cluster.now)
+        runLooksSince = runLooksSince ?? cluster.now
+    }
+
+    /// The run loses sight of the cluster.
+    mutating func blind(at now: Instant) {
+        samples += meter.blind(at: now)
+        closeEyes(at: now)
+    }
+
+    /// The run's process is gone, and what it saw since it last wrote something.
+    mutating func die(lastEvent: Instant?) {
+        if let last = [lastEvent, samples.last?.at].compactMap(\.self).max() { closeEyes(at: last) }
+        meter = HealthSampler(after: samples)
+    }
+
+    mutating func finish(at now: Instant) { watcher.finish(at: now) }
+
+    private mutating func closeEyes(at now: Instant) {
+        if let since = runLooksSince { runEyes.append(Interval(from: since, to: now)) }
+        runLooksSince = nil
+    }
+}
+
+/// The cluster at a moment, counted from its objects.
+struct TrueClusterState {
+    struct HealthyAndWanted: Equatable {
+        var healthy: Int
+        var wanted: Int
+    }
+
+    var at: Instant
+    var apps: [String: HealthyAndWanted] = [:]
+    /// By the app of the same name.
+    var budgets: [String: HealthyAndWanted] = [:]
+    /// Whether each node is Ready.
+    var nodes: [String: Bool] = [:]
+    /// Nodes on which no pod may start.
+    var cordoned: Set<String> = []
+
+    init(at cluster: FakeKubernetes) {
+        at = cluster.now
+        for (key, node) in cluster.objects(.node) {
+            nodes[key.name] = node.condition("Ready") == "True"
+            if node["spec", "unschedulable"] == true { cordoned.insert(key.name) }
+        }
+        let pods = cluster.objects(.pod).map(\.object)
+        func ready(_ app: String) -> Int { pods.count { $0.app == app && $0.isReady && !$0.isTerminating } }
+        for (key, app) in cluster.objects(.deployment) + cluster.objects(.statefulSet) {
+            let replicas = app["spec", "replicas"]?.integer ?? 1
+            apps[key.name] = HealthyAndWanted(healthy: ready(key.name), wanted: replicas)
+        }
+        for (key, budget) in cluster.objects(.budget) {
+            let asked = apps[key.name]?.wanted ?? pods.count { $0.app == key.name }
+            budgets[key.name] = HealthyAndWanted(healthy: ready(key.name), wanted: Self.kept(by: budget, of: asked))
+        }
+    }
+
+    private static func kept(by budget: FakeAPIJSONValue, of asked: Int) -> Int {
+        guard asked > 0, let (isMinimum, text) = budget.rule else { return 0 }
+        let number = Double(text.filter(\.isNumber)) ?? 0
+        let amount = Int(text.hasSuffix("%") ? (Double(asked) * number / 100).rounded(.up) : number)
+        return isMinimum ? amount : max(0, asked - amount)
+    }
+}

@@ -1,0 +1,163 @@
+/// A stretch of time in which nothing changes.
+struct TimeSlice {
+    var from: Int64
+    var to: Int64
+    var runLooks: Bool
+    var watcherLooks: Bool
+    /// What the newest look found.
+    var look: TrueClusterState
+    /// Nodes that are out of service.
+    var out: Set<String> = []
+
+    var length: Int64 { to - from }
+    var isLookedAt: Bool { runLooks || watcherLooks }
+}
+
+/// What a thing is in a slice.
+enum SliceAvailability {
+    /// Nobody has ever seen it.
+    case unknown
+    case unobserved, up, down
+}
+
+/// What a thing went through, added up slice by slice, in milliseconds.
+struct AvailabilitySums {
+    var observed: Int64 = 0
+    var unobserved: Int64 = 0
+    /// Time in which the thing may have been there.
+    var possible: Int64 = 0
+    var down: Int64 = 0
+    var downPlanned: Int64 = 0
+    var below: Int64 = 0
+    var belowPlanned: Int64 = 0
+    /// Of each outage its length in the time in question, how much of that was planned, and how long it was in all if it ended
+    /// then.
+    var outages: [(length: Int64, planned: Int64, repair: Int64?)] = []
+    /// From one outage's begin to the next one's.
+    var distances: [Int64] = []
+    /// From when it was last seen up to when it was first seen down.
+    var delays: [Int64] = []
+
+    init() {}
+
+    init(
+        _ slices: [TimeSlice],
+        from start: Int64,
+        to end: Int64,
+        standing: (TimeSlice) -> SliceAvailability,
+        isBelow: (TimeSlice) -> Bool = { _ in false },
+        maintenance: [(from: Int64, to: Int64)]
+    ) {
+        var (lastUp, lastBegin): (Int64?, Int64?) = (nil, nil)
+        possible = end - start
+        var (trouble, belowTrouble) = (DisruptionTracker(maintenance), DisruptionTracker(maintenance))
+        // The outage that goes on, wherever it began: how long it was so far, up to when, and its place among those counted.
+        var (whole, lastDown, place): (Int64, Int64, Int?) = (0, 0, nil)
+        for slice in slices {
+            let standing = standing(slice)
+            let isBelow = isBelow(slice)
+            if standing == .up || standing == .down { trouble.goOn(standing == .down, at: slice.from) }
+            belowTrouble.goOn(isBelow, at: slice.from)
+            let isInside = slice.from >= start && slice.to <= end
+            if standing == .down, let seen = lastUp, isInside { delays.append(slice.from - seen) }
+            if standing == .up { lastUp = slice.to } else if standing == .down { lastUp = nil }
+            if standing == .up {
+                if let place, lastDown <= end { outages[place].repair = whole }
+                (whole, place) = (0, nil)
+            }
+            if standing == .down { (whole, lastDown) = (whole + slice.length, slice.to) }
+            guard isInside else { continue }
+            if standing == .unknown, slice.isLookedAt { possible -= slice.length }
+            if standing == .unobserved { unobserved += slice.length }
+            if standing == .up || standing == .down { observed += slice.length }
+            if standing == .down {
+                if place == nil {
+                    place = outages.count
+                    outages.append((0, 0, nil))
+                    if let lastBegin { distances.append(slice.from - lastBegin) }
+                    lastBegin = slice.from
+                }
+                outages[outages.count - 1].length += slice.length
+                outages[outages.count - 1].planned += trouble.planned(of: slice)
+            }
+            below += isBelow ? slice.length : 0
+            belowPlanned += isBelow ? belowTrouble.planned(of: slice) : 0
+        }
+        down = outages.reduce(0) { $0 + $1.length }
+        downPlanned = outages.reduce(0) { $0 + $1.planned }
+    }
+
+    /// Something that lasts over several slices, and is planned up to the end of the maintenance in which it began.
+    private struct DisruptionTracker {
+        private let maintenance: [(from: Int64, to: Int64)]
+        private var isThere = false
+        private var plannedEnd: Int64 = 0
+
+        init(_ maintenance: [(from: Int64, to: Int64)]) { self.maintenance = maintenance }
+
+        mutating func goOn(_ isThere: Bool, at moment: Int64) {
+            if isThere, !self.isThere {
+                plannedEnd = moment
+                while let next = maintenance.first(where: { $0.from <= plannedEnd && plannedEnd < $0.to }) {
+                    plannedEnd = next.to
+                }
+            }
+            self.isThere = isThere
+        }
+
+        func planned(of slice: TimeSlice) -> Int64 { max(0, min(slice.to, plannedEnd) - slice.from) }
+    }
+
+    static func total(_ parts: [AvailabilitySums]) -> AvailabilitySums {
+        var total = AvailabilitySums()
+        for part in parts {
+            total.observed += part.observed
+            total.unobserved += part.unobserved
+            total.possible += part.possible
+            total.down += part.down
+            total.downPlanned += part.downPlanned
+            total.below += part.below
+            total.belowPlanned += part.belowPlanned
+            total.outages += part.outages
+            total.distances += part.distances
+            total.delays += part.delays
+        }
+        return total
+    }
+}
+
+extension AvailabilitySums {
+    var meanTimeToRepair: Double? { mean(outages.compactMap(\.repair)) }
+
+    /// The figures of `docs/metrics.md`, by their names in the JSON; lengths in seconds.
+    var figures: [String: Double] {
+        let planned = outages.filter { $0.planned == $0.length }
+        let others = outages.filter { $0.planned < $0.length }
+        var figures = [
+            "secondsObserved": seconds(observed), "secondsUnobserved": seconds(unobserved),
+            "secondsDown": seconds(down),
+            "secondsDownPlanned": seconds(downPlanned), "secondsDownUnplanned": seconds(down - downPlanned),
+            "secondsBelowBudget": seconds(below), "secondsBelowBudgetPlanned": seconds(belowPlanned),
+            "outages": Double(outages.count), "outagesPlanned": Double(planned.count),
+            "outagesUnplanned": Double(others.count),
+        ]
+        figures["coverage"] = share(observed, of: possible)
+        figures["availability"] = share(observed - down, of: observed)
+        figures["availabilityWithoutPlanned"] = share(observed - down, of: observed - downPlanned)
+        figures["mttr"] = meanTimeToRepair
+        figures["mttrPlanned"] = mean(planned.compactMap(\.repair))
+        figures["mttrUnplanned"] = mean(others.compactMap(\.repair))
+        figures["mtbf"] = mean(distances)
+        figures["mttd"] = mean(delays)
+        return figures
+    }
+}
+
+func seconds(_ milliseconds: Int64) -> Double { Double(milliseconds) / 1000 }
+
+func share(_ part: Int64, of whole: Int64) -> Double? { whole > 0 ? Double(part) / Double(whole) : nil }
+
+/// In seconds; nil of nothing.
+func mean(_ lengths: [Int64]) -> Double? {
+    lengths.isEmpty ? nil : seconds(lengths.reduce(0, +)) / Double(lengths.count)
+}

@@ -1,0 +1,237 @@
+import ClusterModel
+import Foundation
+import HTTP
+import Kubernetes
+import Simulation
+import Testing
+
+/// The API server that the contract is held against: the practice cluster's, or a real control plane's.
+struct APIServerUnderTest: Sendable {
+    @TaskLocal static var current: APIServerUnderTest?
+
+    let config: Kubeconfig
+    /// Somebody who is known and may do nothing; nil where the server knows no such person.
+    let powerless: Kubeconfig?
+    let isReal: Bool
+    private let http: HTTPClient
+    /// `policy/v1` or `policy/v1beta1`.
+    private(set) var policy = "policy/v1"
+    private(set) var version = Version(major: 1, minor: 36)
+
+    static func required() throws -> APIServerUnderTest {
+        try #require(current, "the suite has no server")
+    }
+
+    /// Connects to the server of a kubeconfig while `body` runs.
+    static func with(
+        _ config: Kubeconfig,
+        powerless: Kubeconfig?,
+        isReal: Bool,
+        _ body: @Sendable (APIServerUnderTest) async throws -> Void
+    ) async throws {
+        let http = HTTPClient(HTTPOptions(trust: config.authority.map { .only($0.pem) } ?? .anybody))
+        var server = APIServerUnderTest(config: config, powerless: powerless, isReal: isReal, http: http)
+        try await server.learn()
+        try await body(server)
+    }
+
+    private init(config: Kubeconfig, powerless: Kubeconfig?, isReal: Bool, http: HTTPClient) {
+        (self.config, self.powerless, self.isReal, self.http) = (config, powerless, isReal, http)
+    }
+
+    private mutating func learn() async throws {
+        let versions = try await send("GET", "/apis/policy").json["versions"]?.array ?? []
+        let served = versions.compactMap { $0["groupVersion"]?.string }
+        policy = served.contains("policy/v1") ? "policy/v1" : "policy/v1beta1"
+        let text = try await send("GET", "/version").json["gitVersion"]?.string ?? ""
+        version = try #require(Version(text), "\(text)")
+    }
+
+    struct APIResponse: Sendable {
+        var status: Int
+        /// By name in lower case.
+        var headers: [String: String]
+        var bytes: [UInt8]
+
+        var json: FakeAPIJSONValue { (try? FakeAPIJSONValue(parsing: bytes)) ?? .null }
+        var text: String { String(decoding: bytes, as: UTF8.self) }
+        var reason: String? { json["reason"]?.string }
+    }
+
+    /// - Parameter token: nil for the administrator's, empty for none.
+    func send(
+        _ method: String,
+        _ path: String,
+        _ json: FakeAPIJSONValue? = nil,
+        type: String = "application/json",
+        text: String? = nil,
+        token: String? = nil
+    ) async throws -> APIResponse {
+        let request = message(method, path, json.map(\.bytes) ?? text.map { Array($0.utf8) }, type, token)
+        let answer = try await http.exchange(request)
+        return APIResponse(status: answer.status, headers: answer.head.headers, bytes: answer.bytes)
+    }
+
+    private func message(
+        _ method: String,
+        _ path: String,
+        _ body: [UInt8]?,
+        _ type: String,
+        _ token: String?,
+        limit: Duration = .seconds(30)
+    ) -> HTTPRequest {
+        var headers = [("Accept", "application/json")]
+        let token = token ?? config.token ?? ""
+        if !token.isEmpty { headers.append(("Authorization", "Bearer \(token)")) }
+        if body != nil { headers.append(("Content-Type", type)) }
+        let method = HTTPRequest.Method(rawValue: method) ?? .GET
+        return HTTPRequest(method, config.server + path, headers: headers, body: body, limit: limit)
+    }
+
+    /// Patches by a merge unless said otherwise.
+    @discardableResult
+    func patch(_ path: String, _ change: FakeAPIJSONValue, _ format: PatchFormat = .merge) async throws -> APIResponse {
+        try await send("PATCH", path, change, type: format.rawValue)
+    }
+
+    /// The events of a watch until `take` answers false, or the server ends it.
+    ///
+    /// - Returns: the status.
+    @discardableResult
+    func watch(_ path: String, _ take: (FakeAPIJSONValue) throws -> Bool) async throws -> Int {
+        try await http.stream(message("GET", path, nil, "", nil, limit: .seconds(120))) { head, body in
+            if head.status == 200 { try await body.eachLine { try take(try FakeAPIJSONValue(parsing: $0)) } }
+            return head.status
+        }
+    }
+
+    /// The first events of a watch, or all until the server ends it after its seconds.
+    func events(
+        _ path: String,
+        from version: String?,
+        _ query: String = "",
+        first count: Int = .max,
+        seconds: Int = 20
+    ) async throws -> [FakeAPIJSONValue] {
+        var events: [FakeAPIJSONValue] = []
+        let start = version.map { "&resourceVersion=\($0)" } ?? ""
+        let status = try await watch("\(path)?watch=1&timeoutSeconds=\(seconds)\(start)\(query)") { event in
+            events.append(event)
+            return events.count < count
+        }
+        try #require(status == 200)
+        return events
+    }
+
+    /// Waits, by a list and a watch, until the objects are as wanted.
+    ///
+    /// - Returns: the objects then.
+    @discardableResult
+    func until(
+        _ what: String,
+        _ path: String,
+        seconds: Int = 90,
+        _ isDone: ([FakeAPIJSONValue]) throws -> Bool
+    ) async throws -> [FakeAPIJSONValue] {
+        let mark = path.contains("?") ? "&" : "?"
+        let list = try await send("GET", path).json
+        var objects = (list["items"]?.array ?? []).reduce(into: [String: FakeAPIJSONValue]()) { $0[$1.place] = $1 }
+        func all() -> [FakeAPIJSONValue] { objects.sorted { $0.key < $1.key }.map(\.value) }
+        if try isDone(all()) { return all() }
+        var version = list["metadata", "resourceVersion"]?.string ?? "0"
+        var isReached = false
+        let end = ContinuousClock.now + .seconds(seconds)
+        while !isReached, ContinuousClock.now < end {
+            let watch = "\(path)\(mark)watch=1&timeoutSeconds=\(seconds)&resourceVersion=\(version)"
+            try await self.watch(watch) { event in
+                guard let object = event["object"], event["type"] != "ERROR" else { return false }
+                version = object["metadata", "resourceVersion"]?.string ?? version
+                objects[object.place] = event["type"] == "DELETED" ? nil : object
+                isReached = try isDone(all())
+                return !isReached
+            }
+        }
+        try #require(isReached, "waited in vain for \(what): \(all().map { $0["status"] ?? $0 })")
+        return all()
+    }
+
+    // MARK: Objects
+
+    /// Makes an object, and answers it as the server has it.
+    @discardableResult
+    func create(_ path: String, _ object: FakeAPIJSONValue) async throws -> FakeAPIJSONValue {
+        var answer = try await send("POST", path, object)
+        // The server's own picture of a new namespace lags behind what it has said of it.
+        for _ in 0..<10 where answer.status == 500 && answer.reason == "ServerTimeout" {
+            try await ContinuousClock().sleep(for: .seconds(1))
+            answer = try await send("POST", path, object)
+        }
+        try #require(answer.status == 201, "POST \(path): \(answer.status) \(answer.text.prefix(400))")
+        return answer.json
+    }
+
+    /// Works in a namespace of its own.
+    func withNamespace(_ body: (String) async throws -> Void) async throws {
+        let name = "contract-\(UUID().uuidString.prefix(8).lowercased())"
+        try await create("/api/v1/namespaces", ["metadata": ["name": .string(name)]])
+        if isReal {
+            // Pods are refused until their namespace's account is there, and before 1.24 its token's Secret.
+            try await until("the account", "/api/v1/namespaces/\(name)/serviceaccounts") { accounts in
+                accounts.contains { version.minor >= 24 || $0["secrets"]?.array?.isEmpty == false }
+            }
+        }
+        try await cleaningUp(["/api/v1/namespaces/\(name)"]) { try await body(name) }
+    }
+
+    /// Nodes that no machine stands behind, for as long as `body` runs.
+    func withNodes(_ nodes: [FakeAPIJSONValue], _ body: ([FakeAPIJSONValue]) async throws -> Void) async throws {
+        try await cleaningUp(nodes.map { "/api/v1/nodes/\($0.name)" }) {
+            var made: [FakeAPIJSONValue] = []
+            for node in nodes { made.append(try await create("/api/v1/nodes", node)) }
+            try await body(made)
+        }
+    }
+
+    private func cleaningUp(_ paths: [String], _ body: () async throws -> Void) async throws {
+        let outcome: Result<Void, any Error>
+        do { outcome = .success(try await body()) } catch { outcome = .failure(error) }
+        for path in paths { _ = try? await send("DELETE", path) }
+        try outcome.get()
+    }
+}
+
+/// Works in a namespace of its own when it is the case's turn.
+func inNamespace(_ body: (APIServerUnderTest, String) async throws -> Void) async throws {
+    let server = try APIServerUnderTest.required()
+    try await TestConcurrencyLimiter.shared.take { try await server.withNamespace { try await body(server, $0) } }
+}
+
+/// Works on a node of its own when it is the case's turn; `body` gets its path and the node as it was made.
+func onNode(
+    _ node: (String) -> FakeAPIJSONValue = { ManifestBuilder.node($0) },
+    _ body: (APIServerUnderTest, String, FakeAPIJSONValue) async throws -> Void
+) async throws {
+    let server = try APIServerUnderTest.required()
+    let name = "contract-\(UUID().uuidString.prefix(8).lowercased())"
+    try await TestConcurrencyLimiter.shared.take {
+        try await server.withNodes([node(name)]) { try await body(server, "/api/v1/nodes/\(name)", $0[0]) }
+    }
+}
+
+extension FakeAPIJSONValue {
+    var name: String { self["metadata", "name"]?.string ?? "" }
+    var uid: String { self["metadata", "uid"]?.string ?? "" }
+    var revision: String { self["metadata", "resourceVersion"]?.string ?? "" }
+    var place: String { "\(self["metadata", "namespace"]?.string ?? "")/\(name)" }
+    var nodeName: String? { self["spec", "nodeName"]?.string }
+    var isTerminating: Bool { self["metadata", "deletionTimestamp"] != nil }
+
+    func condition(_ type: String) -> String? {
+        self["status", "conditions"]?.array?.first { $0["type"]?.string == type }?["status"]?.string
+    }
+
+    var isReady: Bool { condition("Ready") == "True" && !isTerminating }
+
+    var causes: [String] { self["details", "causes"]?.array?.compactMap { $0["reason"]?.string } ?? [] }
+    var fields: [String] { self["details", "causes"]?.array?.compactMap { $0["field"]?.string } ?? [] }
+}

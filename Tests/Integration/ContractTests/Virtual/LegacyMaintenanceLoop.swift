@@ -1,0 +1,139 @@
+import ClusterModel
+import Config
+import Execution
+import RemoteAgent
+import Rollout
+import Support
+
+/// The loop of `evenkeel maintain` as it was before runs carried their terms, with all its faults. It is the judge's own
+/// test: a judge that finds nothing here proves nothing of the present loop.
+struct LegacyMaintenanceLoop {
+    private enum LastRunState { case over, atWork, died, paused, waits }
+
+    private let tool: SimulatedMaintenanceActions
+    /// It read the clock once, and counted on from there.
+    private let shiftAtStart: Duration
+    private var record: MaintenanceRecord
+
+    private var now: Instant { tool.now + (shiftAtStart - tool.clockShift) }
+
+    static func serve(_ tool: SimulatedMaintenanceActions) async throws {
+        let record = try tool.call { $0.folderRecord } ?? MaintenanceRecord()
+        var maintenance = LegacyMaintenanceLoop(tool: tool, shiftAtStart: tool.clockShift, record: record)
+        while true {
+            var next = maintenance.now
+            do {
+                let entries = try await tool.entries()
+                while next <= maintenance.now { next = try await maintenance.look(entries) }
+            } catch  where !Task.isCancelled {
+                next = maintenance.now + .seconds(60)
+            }
+            try tool.call { $0.judge.noteLook(since: $0.now, couldReadSettings: $0.isReadable) }
+            try await tool.wait(next.since(maintenance.now))
+        }
+    }
+
+    private mutating func look(_ entries: [ScheduledMaintenance]) async throws -> Instant {
+        var isPaused = false
+        for scheduled in entries {
+            let (entry, windows) = (scheduled.entry, scheduled.schedule)
+            guard let closing = windows.closing(after: now), record.done[entry.name] != closing else { continue }
+            if entry.skippedDays.contains(windows.day(of: now)) {
+                try finish(entry, closing)
+                continue
+            }
+            if entry.isPaused {
+                isPaused = true
+                continue
+            }
+            switch try await lastRun() {
+            case .over: break
+            case .atWork: return now + .seconds(60)
+            case .died:
+                try await resume()
+                return now
+            case .paused where record.isAtWork == true:
+                try await carryOut(resume)
+                return now
+            case .paused, .waits:
+                try await tell(["nothing starts while the last run waits for a person"], of: entry)
+                return now + .seconds(60)
+            }
+            let planned = try await tool.plan(scheduled, but: record.served?[entry.name] ?? [])
+            if planned.isUnknown { throw UserError("no machine answers") }
+            try await tell(planned.obstacles, of: entry)
+            if !planned.nodes.isEmpty, planned.obstacles.isEmpty || entry.onObstacle == .skip {
+                try await carryOut { [tool] in try await tool.run(scheduled, terms: RunStartConditions()) }
+                if planned.isPart {
+                    record.served = [entry.name: planned.nodes]
+                    try keep()
+                    return now
+                }
+            }
+            try finish(entry, closing)
+        }
+        if isPaused { return now + .seconds(60) }
+        return entries.compactMap { $0.schedule.nextOpening(after: now) }.min() ?? now + .seconds(3600)
+    }
+
+    /// It knew a run by one word of `evenkeel status`. Without a journal, it resumed whatever lay in the cluster.
+    private func lastRun() async throws -> LastRunState {
+        let (run, isAtWork) = try tool.call { ($0.run, $0.process != nil) }
+        guard let run, !run.isOver else { return .over }
+        guard run.isLocal else {
+            try? await resume()
+            return try tool.call { $0.run?.isOver } == true ? .atWork : .over
+        }
+        if isAtWork { return .atWork }
+        guard case .halted(let reason) = run.rollout.conclusion else { return .died }
+        return reason == "interrupted" ? .paused : .waits
+    }
+
+    /// It gave `--window` only to `run`.
+    private func resume() async throws {
+        try await tool.carryOut(.init(aim: .resume, terms: RunStartConditions(), window: nil))
+    }
+
+    private mutating func carryOut(_ run: () async throws -> Void) async throws {
+        record.isAtWork = true
+        try keep()
+        do { try await run() } catch let error where !Task.isCancelled {
+            record.isAtWork = nil
+            try keep()
+            throw error
+        }
+        try Task.checkCancellation()
+        record.isAtWork = nil
+        try keep()
+    }
+
+    /// It knew no outcomes. In its favour, a window that it has noted as done counts as having a delivered one.
+    private mutating func finish(_ entry: ScheduledMaintenanceSettings, _ closing: Instant) throws {
+        (record.done[entry.name], record.served) = (closing, nil)
+        try keep()
+        let outcome = MaintenanceWindowOutcome(
+            maintenance: entry.name,
+            closing: closing,
+            at: now,
+            result: .skipped,
+            text: ""
+        )
+        let notice = PendingHookNotification(event: "windowEnded", at: now, text: "", outcome: outcome)
+        try tool.call { site in
+            site.judge.noteRecorded([outcome])
+            site.judge.noteDelivery(of: notice)
+        }
+    }
+
+    /// What was sent counted as told, whether it arrived or not.
+    private mutating func tell(_ texts: [String], of entry: ScheduledMaintenanceSettings) async throws {
+        for text in texts where record.told[entry.name]?.contains(text) != true {
+            _ = await tool.deliver(PendingHookNotification(event: "blocked", at: now, text: text), to: "pager")
+        }
+        record.told[entry.name] = texts.isEmpty ? nil : Set(texts)
+        try keep()
+    }
+
+    /// The record lay only in the state folder.
+    private func keep() throws { try tool.call { $0.folderRecord = record } }
+}

@@ -1,0 +1,113 @@
+import ClusterModel
+import Foundation
+import Kubernetes
+import Planning
+import Simulation
+import TestSupport
+import Testing
+
+/// The longest outage and the number of failovers of a night: node after node as `kubectl drain` does it, and with the
+/// planner's order, single pods that start first, and a `switchOver` that takes the replica it is told.
+struct OutageAndFailoverTests {
+    /// Some single pods, some workloads with a budget, and some databases.
+    private static func cluster(seed: UInt64) -> FakeKubernetes {
+        var random = SplitMix(seed: seed)
+        var cluster = FakeKubernetes(seed: seed, startingAt: Instant(milliseconds: 1_795_413_600_000))
+        for number in 1...(5 + random.below(5)) {
+            cluster.create(.node(name: "n\(number)", zone: ["a", "b", "c"][number % 3], cpu: "8", memory: "32Gi"))
+        }
+        for number in 1...(2 + random.below(4)) { cluster.create(.deployment("shop", "solo\(number)", replicas: 1)) }
+        for number in 1...(1 + random.below(3)) {
+            cluster.create(.deployment("shop", "web\(number)", replicas: 2 + random.below(3)))
+            cluster.create(.budget("shop", "web\(number)", maxUnavailable: 1))
+        }
+        for number in 1...(1 + random.below(2)) {
+            cluster.create(database: "db\(number)", label: OutageAndFailoverRecorder.labels.keys.sorted()[number - 1])
+        }
+        cluster.settle()
+        return cluster
+    }
+
+    /// The night as it was, and as it is now: no single pod is missed, and no database changes its primary twice.
+    private func nights(
+        on cluster: FakeKubernetes,
+        _ name: Comment
+    ) throws -> (before: OutageAndFailoverRecorder, after: OutageAndFailoverRecorder) {
+        var cluster = cluster
+        var operators = OutageAndFailoverRecorder()
+        operators.look(at: &cluster)
+        let nodes = cluster.objects(.node).map(\.key.name).sorted()
+        let byName = nodes.enumerated().map { Wave(number: $0 + 1, rounds: 1, nodes: [$1], moves: []) }
+        let before = try night(VirtualTimeRun(on: cluster, byName))
+        let picture = try Self.read(cluster)
+        let plan = Planner(
+            cluster: picture,
+            policy: MaintenancePolicy(maxOut: .count(1)),
+            campaign: PlanRequest(purpose: .service),
+            createdAt: cluster.now
+        ).plan()
+        #expect(Set(plan.nodes) == Set(nodes), "\(plan.obstacles.map(\.message))")
+        let starters = Set(picture.pods.filter(\.startsFirst).compactMap(\.workload))
+        let after = try night(VirtualTimeRun(on: cluster, plan.waves, starters: starters, switchesOver: true))
+        let databases = cluster.objects(.statefulSet).count {
+            $0.object["metadata", "annotations", OutageAndFailoverRecorder.mark] != nil
+        }
+        #expect(after.longest == .zero, "\(name): \(after.outages)")
+        #expect(after.failovers <= databases, name)
+        return (before, after)
+    }
+
+    private func night(_ campaign: VirtualTimeRun) throws -> OutageAndFailoverRecorder {
+        var campaign = campaign
+        #expect(campaign.drive() == .finished)
+        return try #require(campaign.users)
+    }
+
+    /// As the program reads it, with the policy `startFirst`.
+    private static func read(_ cluster: FakeKubernetes) throws -> Cluster {
+        var cluster = cluster
+        let paths = [
+            "/api/v1/nodes", "/api/v1/pods", "/api/v1/namespaces", "/apis/apps/v1/deployments",
+            "/apis/apps/v1/replicasets", "/apis/apps/v1/statefulsets", "/apis/apps/v1/daemonsets",
+            "/apis/policy/v1/poddisruptionbudgets",
+        ]
+        let lists = paths.map { path in
+            let request = FakeAPIRequest(method: "GET", target: path, headers: [], body: [])
+            guard case .bytes(let bytes) = cluster.handle(request, now: cluster.now).content else { return "" }
+            return String(decoding: bytes, as: UTF8.self)
+        }
+        let file = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString).json")
+        defer { try? FileManager.default.removeItem(at: file) }
+        try Data(lists.joined(separator: "\n").utf8).write(to: file)
+        return try SnapshotReader.read(paths: [file.path()], startsFirst: true)
+    }
+
+    @Test func `no single pod is missed, and each database changes its primary once at most`() throws {
+        let seeds = 1...UInt64(TestThoroughness.cases(10, of: 120))
+        let all = try seeds.map { try nights(on: Self.cluster(seed: $0), "seed \($0)") }
+        #expect(all.contains { $0.before.longest > .zero })
+        #expect(all.map(\.before.failovers).reduce(0, +) > all.map(\.after.failovers).reduce(0, +))
+    }
+
+    @Test func `on the demo's cluster, too`() throws {
+        var cluster = FakeKubernetes.demo(seed: 1)
+        for (name, label) in zip(["postgres", "redis"], OutageAndFailoverRecorder.labels.keys.sorted()) {
+            let patch: FakeAPIJSONValue = [
+                "metadata": ["annotations": [OutageAndFailoverRecorder.mark: .string(label)]]
+            ]
+            cluster.send("PATCH", "/apis/apps/v1/namespaces/data/statefulsets/\(name)", patch)
+        }
+        _ = try nights(on: cluster, "the demo")
+    }
+}
+
+extension FakeKubernetes {
+    /// Three replicas on nodes of their own, one of them the primary.
+    fileprivate mutating func create(database name: String, label: String) {
+        let pod = FakePodTemplate(spec: FakePodTemplate.apart(app: name))
+        var database = FakeAPIObject.statefulSet("data", name, replicas: 3, pod: pod)
+        database.value["metadata", "annotations", OutageAndFailoverRecorder.mark] = .string(label)
+        create(database)
+        create(.budget("data", name, maxUnavailable: 1))
+    }
+}

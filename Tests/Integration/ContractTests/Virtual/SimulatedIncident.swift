@@ -1,0 +1,150 @@
+import ClusterModel
+import Rollout
+import TestSupport
+
+/// An entry under `maintenance` of the simulated site.
+struct SimulatedMaintenanceEntry: Equatable {
+    var name = "patches"
+    var window = SimulatedMaintenanceWindow.saturday
+    var isPaused = false
+    var skippedDays: Set<String> = []
+    /// Counts the edits of its playbook.
+    var playbook = 0
+    var haltsOnObstacle = false
+    /// Its selector chooses no node.
+    var choosesNothing = false
+}
+
+/// What is wrong at a site for a while.
+enum EnvironmentFault: CaseIterable {
+    case apiAway, keyRefused, hooksDown, unreadableSettings, signerRemoved
+    /// The last step fails on every node.
+    case badPatch
+    /// The gate before each wave is closed.
+    case alarm
+    /// On one node `needed` fails, so it is an obstacle in a plan and cannot be prepared in a run.
+    case mirrorAway
+    /// On one node `needed` stays true after the maintenance.
+    case stuckPackage
+    /// The playbook of the first entry cannot be read.
+    case playbookMissing
+}
+
+/// Something that happens at the simulated site.
+enum SimulatedIncident {
+    /// All nodes need the entry's maintenance.
+    case patch(String = "patches")
+    case begin(EnvironmentFault)
+    case end(EnvironmentFault)
+    case killRun
+    /// The service ends and is back after a while. A new pod has an empty state folder.
+    case restart(ServiceStopKind, after: Duration = .seconds(30), asNewPod: Bool = false)
+    /// The service is killed with its run when it has made so many more calls to the world.
+    case killAtCall(Int)
+    case setClock(by: Duration)
+    /// Changes the entry of this name, if it is there.
+    case edit(String = "patches", @Sendable (inout SimulatedMaintenanceEntry) -> Void)
+    case remove(String = "patches")
+    case revoke
+    /// The entries are as they were at the start.
+    case restore
+    case pause, resume, abort
+    /// A person continues or aborts the run, if it waits for one.
+    case visit(aborts: Bool)
+    /// Makes up the incidents of the next seven days.
+    case newWeek
+
+    enum ServiceStopKind: CaseIterable {
+        case graceful, killed
+        /// Only the service's own process is killed, and its run lives on.
+        case killedAlone
+    }
+}
+
+/// Makes up a site and its weeks from a seed.
+struct IncidentGenerator {
+    private var random: SplitMix
+
+    init(seed: UInt64) { random = SplitMix(seed: seed) }
+
+    private mutating func isOne(in count: Int) -> Bool { random.below(count) == 0 }
+    private mutating func pick<Value>(_ values: [Value]) -> Value { values[random.below(values.count)] }
+    private mutating func time(upTo limit: Duration) -> Duration { .seconds(1 + random.below(Int(limit.seconds))) }
+
+    /// A daily window costs seven times as much as the others, so it is chosen less often.
+    private mutating func window() -> SimulatedMaintenanceWindow {
+        isOne(in: 25) ? .daily : pick(SimulatedMaintenanceWindow.allCases.filter { $0 != .daily })
+    }
+
+    mutating func site() -> (MaintenanceSimulationOptions, [SimulatedMaintenanceEntry]) {
+        var traits = MaintenanceSimulationOptions()
+        (traits.isPod, traits.hasOrder) = (isOne(in: 2), isOne(in: 3))
+        traits.stepTime = .seconds(pick([30, 60, 150]))
+        traits.expectedTime = isOne(in: 3) ? .seconds(30) : traits.stepTime * 2 + .seconds(30)
+        traits.soak = pick([.zero, .zero, .minutes(2), .hours(3)])
+        traits.onWindowClose = isOne(in: 4) ? .pause : .finish
+        traits.pace = isOne(in: 3) ? .eager : .wave
+        let names = ["patches", "reboots", "runtime"].prefix(pick([1, 1, 2, 2, 3]))
+        return (
+            traits, names.map { SimulatedMaintenanceEntry(name: $0, window: window(), haltsOnObstacle: isOne(in: 5)) }
+        )
+    }
+
+    /// Most incidents come while a run is at work or soon after it, where they can do harm. Many weeks have none.
+    ///
+    /// - Returns: each incident with how long after `wall` it comes.
+    mutating func week(from wall: Instant, _ entries: [SimulatedMaintenanceEntry]) -> [(Duration, SimulatedIncident)] {
+        var incidents: [(Duration, SimulatedIncident)] = [(time(upTo: .days(4)), .visit(aborts: isOne(in: 2)))]
+        guard random.below(5) < 2 else { return incidents }
+        let entry = pick(entries)
+        let openings = entry.window.spans(after: wall).prefix(7).map { $0.opening.since(wall) }
+        let opening = pick(openings.filter { $0 < .days(7) } + [openings[0]])
+        for other in entries where other == entry || isOne(in: 3) {
+            incidents.append((.seconds(1), .patch(other.name)))
+        }
+        for _ in 0..<pick([0, 1, 2, 3, 5]) {
+            let moment =
+                isOne(in: 5)
+                ? time(upTo: .days(7)) : opening + time(upTo: pick([.minutes(4), .minutes(16)])) - .seconds(30)
+            incidents += mishap(of: entry, in: wall + opening).map { (max(moment, .seconds(1)) + $0, $1) }
+        }
+        return incidents
+    }
+
+    /// One incident at once, and those that follow from it.
+    private mutating func mishap(
+        of entry: SimulatedMaintenanceEntry,
+        in opening: Instant
+    ) -> [(Duration, SimulatedIncident)] {
+        let later = time(upTo: pick([.minutes(1), .minutes(20), .hours(5), .days(9)]))
+        switch random.below(20) {
+        case 0...5:
+            let trouble = pick(EnvironmentFault.allCases + [.apiAway])
+            // Nobody is in a hurry to repair a single node.
+            let isSmall = [.mirrorAway, .stuckPackage].contains(trouble)
+            return [(.zero, .begin(trouble)), (isSmall ? time(upTo: .days(28)) : later, .end(trouble))]
+        case 6, 7: return [(.zero, .killRun)]
+        case 8...11:
+            let downtime = isOne(in: 3) ? later : .seconds(10)
+            let end = pick(SimulatedIncident.ServiceStopKind.allCases)
+            return [(.zero, .restart(end, after: downtime, asNewPod: !isOne(in: 3)))]
+        case 12: return [(.zero, .killAtCall(1 + random.below(25)))]
+        case 13:
+            let jump = time(upTo: pick([.hours(1), .hours(12), .days(9)])) + .minutes(2)
+            let shift = isOne(in: 2) ? jump : .zero - jump
+            return [(.zero, .setClock(by: shift)), (later, .setClock(by: .zero - shift))]
+        case 14...16: return [(.zero, edit(of: entry, in: opening)), (later, .restore)]
+        case 17, 18: return [(.zero, .pause), (later, isOne(in: 3) ? .abort : .resume)]
+        default: return [(.zero, isOne(in: 2) ? .abort : .resume)]
+        }
+    }
+
+    private mutating func edit(of entry: SimulatedMaintenanceEntry, in opening: Instant) -> SimulatedIncident {
+        let (day, window) = (entry.window.day(of: opening), window())
+        return pick([
+            .edit(entry.name) { $0.isPaused = true }, .edit(entry.name) { $0.skippedDays.insert(day) },
+            .edit(entry.name) { $0.window = window }, .edit(entry.name) { $0.playbook += 1 }, .remove(entry.name),
+            .revoke,
+        ])
+    }
+}

@@ -1,0 +1,208 @@
+import ClusterModel
+import Execution
+import Rollout
+import Support
+
+/// The commands `run`, `resume`, `abort` and `pause`, and what a run's process does to the nodes.
+extension SimulatedMaintenanceEnvironment {
+    /// The command line of a process.
+    struct ProcessLaunch {
+        enum LaunchAction {
+            case run(SimulatedMaintenanceEntry, nodes: [String])
+            case resume, abort
+        }
+
+        var aim: LaunchAction
+        var terms: RunStartConditions
+        var window: SimulatedMaintenanceWindow?
+        var startsNoWave = false
+        var isByService = true
+    }
+
+    /// - Throws: why the process ends before it has taken the run up.
+    mutating func launch(_ launch: ProcessLaunch) throws {
+        if process != nil { throw UserError("another run is at work") }
+        if has(.unreadableSettings) { throw UserError("the settings cannot be read") }
+        if has(.apiAway) { throw UserError("the API does not answer") }
+        if has(.keyRefused) { throw UserError("the SSH key is refused") }
+        if !launch.isByService { pauseRequest = nil }
+        if launch.terms.maintenance != nil, let pauseRequest { throw UserError("it was paused by \(pauseRequest)") }
+        var events: [RunEvent] = []
+        switch launch.aim {
+        case .run(let entry, let nodes):
+            if let run, !run.isOver, run.isLocal || !run.rollout.cordonedNodes.isEmpty {
+                throw UserError("\(run.id) is not over")
+            }
+            run = FakeJournaledRun(id: "run-\(now.milliseconds / 1000)", of: entry, nodes: nodes, traits)
+        case .resume: events = [.resumed]
+        case .abort: events = [.aborting(by: "ana")]
+        }
+        guard var run, !run.isOver else { throw UserError("no run waits") }
+        (run.terms, run.window, run.isLocal) = (launch.terms, launch.window, true)
+        self.run = run
+        var outline = run.outline
+        outline.windows = launch.window?.schedule ?? WindowSchedule()
+        (outline.isUnattended, outline.startsNoWave) = (launch.terms.maintenance != nil, launch.startsNoWave)
+        // The time of a journal never goes back.
+        let start = run.events.reduce(wall) { max($0, $1.at) }
+        var rollout = RunStateMachine(outline.ahead(by: start.since(wall)))
+        for entry in run.events { rollout.apply(entry.event, at: entry.at) }
+        let worker = judge.noteStart(for: run.entry, in: launch.window, isByService: launch.isByService)
+        process = FakeRunProcess(rollout: rollout, worker: worker, lead: start.since(now))
+        var hand = RunSession(who: "ana", process: 1, release: "", plan: "", steps: [])
+        hand.terms = launch.terms
+        let cluster = Cluster(nodes: Self.nodes.map(node), pods: [], workloads: [], budgets: [])
+        feed(([.takenUp(by: hand)] + events).map(RunStateMachine.Input.recorded) + [.observed(cluster)])
+    }
+
+    mutating func takeUpByHand(aborts: Bool) {
+        guard let run, !run.isOver else { return }
+        let launch = ProcessLaunch(
+            aim: aborts ? .abort : .resume,
+            terms: run.terms,
+            window: run.window,
+            isByService: false
+        )
+        do { try self.launch(launch) } catch { write("a person's command fails: \(error)") }
+    }
+
+    /// The command needs the run's journal, and a run that is not over.
+    mutating func pause() {
+        guard let run, run.isLocal, !run.isOver else { return }
+        pauseRequest = "ana"
+        judge.noteStop(isOnlyInFolder: process == nil)
+        askToStop(.person)
+    }
+
+    mutating func askToStop(_ source: StopRequestSource) {
+        let request = RunEvent.stopRequested(by: pauseRequest == nil ? source : .person, who: pauseRequest)
+        feed([.recorded(request), .recorded(.interrupted)])
+    }
+
+    mutating func killProcess() {
+        guard process != nil else { return }
+        write("the run's process is killed")
+        (process, changedAt) = (nil, now)
+    }
+
+    mutating func breakProcessOff() {
+        feed([.recorded(.halted(reason: "the API does not answer", code: .clusterUnreachable))])
+    }
+
+    // MARK: The process at work
+
+    private func node(_ name: String) -> Node {
+        var node = Node(name: name, allocatable: Resources(cpu: 4000, pods: 10))
+        if cordoned.contains(name) { (node.unschedulable, node.cordonOwner) = (true, run?.id) }
+        return node
+    }
+
+    mutating func continueProcess() {
+        let ended = process?.pending.filter { $0.end <= now } ?? []
+        process?.pending.removeAll { [now] in $0.end <= now }
+        feed(ended.flatMap { outcome(of: $0.effect) }.map(RunStateMachine.Input.recorded))
+    }
+
+    /// Tells the rollout what has happened, and does what it wants until it has to wait.
+    private mutating func feed(_ first: [RunStateMachine.Input]) {
+        guard let lead = process?.lead else { return }
+        let time = now + lead
+        var inputs = first
+        repeat {
+            for input in inputs {
+                process?.rollout.take(input, at: time)
+                guard case .recorded(let event) = input else { continue }
+                write("  \(event)".prefix(110).description)
+                run?.append(RecordedEvent(at: time, event: event))
+                if run?.rollout.conclusion != nil, event.hand == nil { return endProcess(after: event) }
+            }
+            process?.wake = nil
+            inputs = (process?.rollout.handle(.tick, at: time) ?? []).flatMap { begin($0, lead: lead) }
+        } while !inputs.isEmpty
+    }
+
+    private mutating func endProcess(after event: RunEvent) {
+        let isByService = process?.worker.isByService == true
+        (process, changedAt) = (nil, now)
+        if case .halted(_, let code) = event {
+            // The run's own hook for `halted` gets one try.
+            if code != .awaitsWindow, !has(.hooksDown) { judge.noteHaltNotice() }
+            return
+        }
+        judge.noteEnd(of: run?.entry ?? "", isAbortByPerson: event == .aborted && !isByService)
+        // A person repairs the nodes that their abort has left cordoned.
+        if event == .aborted, !isByService { for node in cordoned { setCordon(of: node, false) } }
+    }
+
+    private mutating func setCordon(of node: String, _ isCordoned: Bool) {
+        if isCordoned { cordoned.insert(node) } else { cordoned.remove(node) }
+        judge.noteCordon(of: node, isCordoned)
+    }
+
+    /// - Returns: what the rollout learns at once.
+    private mutating func begin(_ effect: RunEffect, lead: Duration) -> [RunStateMachine.Input] {
+        guard let worker = process?.worker else { return [] }
+        var (time, inputs) = (Duration.seconds(2), [RunStateMachine.Input]())
+        switch effect {
+        case .record(let event): return [.recorded(event)]
+        case .conclude: return []
+        case .wake(let moment):
+            let wake = max(moment + (.zero - lead), now + .seconds(1))
+            if process?.wake ?? wake >= wake { process?.wake = wake }
+            return []
+        case .prepare(let name): judge.noteWork(.preparation, on: name, by: worker)
+        case .cordon(let name):
+            judge.noteWork(.cordon, on: name, by: worker)
+            setCordon(of: name, true)
+            if traits.isPod, name == service.node { endService(.graceful, for: .seconds(20), asNewPod: true) }
+            // The nodes have no pods, so this time stands for the drain.
+            (time, inputs) = (.seconds(20), [.changed(.node(node(name)))])
+        case .uncordon(let name):
+            setCordon(of: name, false)
+            inputs = [.changed(.node(node(name)))]
+        case .perform(let name, _, _):
+            judge.noteWork(process?.rollout.stopping == nil ? .step : .stepWhileStopping, on: name, by: worker)
+            (time, inputs) = (traits.stepTime, [.began(node: name)])
+        default: break
+        }
+        let end = now + time
+        process?.pending.append((end, effect))
+        return inputs
+    }
+
+    private mutating func outcome(of effect: RunEffect) -> [RunEvent] {
+        guard let entry = run?.entry, let worker = process?.worker else { return [] }
+        switch effect {
+        case .prove(let wave): return process?.rollout.stopping == nil ? [.waveAdmitted(wave: wave, healthy: [])] : []
+        case .invite(let nodes, _):
+            return process?.rollout.stopping == nil ? [.joined(node: nodes[0], healthy: [])] : []
+        case .knock(let gate, let place):
+            guard has(.alarm) else { return [.gateOpened(gate: gate, place: place)] }
+            judge.noteStop(isOnlyInFolder: false)
+            return [.gateClosed(gate: gate, place: place, reason: "an alarm is on")]
+        case .prepare(let node):
+            if has(.mirrorAway), node == Self.oddNode {
+                return [.nodeFailed(node: node, phase: .waiting, reason: "its mirror is away")]
+            }
+            let isNeeded = !traits.asksNodes || needs[entry]?.contains(node) == true
+            return [isNeeded ? .prepared(node: node, steps: []) : .skipped(node: node, because: .notNeeded)]
+        case .cordon(let node): return [.cordoned(node: node)]
+        case .uncordon(let node): return [.uncordoned(node: node)]
+        case .perform(let node, let step, _):
+            let fails = step == 1 && has(.badPatch)
+            let report = StepReport(name: "step \(step)", outcome: fails ? .failed : .done)
+            let end = RunEvent.stepFinished(node: node, step: step, report: report)
+            if fails {
+                judge.noteStop(isOnlyInFolder: false)
+                return [end, .nodeFailed(node: node, phase: .servicing, reason: "the patch is bad")]
+            }
+            if step == 1 {
+                if !has(.stuckPackage) || node != Self.oddNode { needs[entry]?.remove(node) }
+                patched.append(node)
+                judge.notePatched(node, by: worker)
+            }
+            return [end]
+        default: preconditionFailure("the simulated run has no use for \(effect)")
+        }
+    }
+}

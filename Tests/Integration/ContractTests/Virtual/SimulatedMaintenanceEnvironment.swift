@@ -1,0 +1,212 @@
+import ClusterModel
+import Execution
+import Planning
+import Rollout
+
+/// What stays the same at a simulated site.
+struct MaintenanceSimulationOptions {
+    /// The service runs in a pod of the cluster that it maintains.
+    var isPod = false
+    /// The entries come with a standing order, and the agent follows them.
+    var hasOrder = false
+    /// The playbook has `needed`.
+    var asksNodes = true
+    /// Each node gets two steps.
+    var stepTime = Duration.seconds(60)
+    /// What the run expects a wave to take.
+    var expectedTime = Duration.seconds(150)
+    var soak = Duration.zero
+    var onWindowClose = WindowClosePolicy.finish
+    var pace = NextWaveStartPolicy.wave
+}
+
+/// A cluster of five nodes with its settings, its service and its people, as one value that time moves on.
+struct SimulatedMaintenanceEnvironment {
+    static let nodes = ["node-a", "node-b", "node-c", "node-d", "node-e"]
+    /// The node of ``SiteTrouble/mirrorAway`` and ``SiteTrouble/stuckPackage``.
+    static let oddNode = "node-c"
+
+    struct ServiceState {
+        /// Counts its starts.
+        var number = 0
+        var isUp = false
+        /// How it is ending; nil while nothing ends it.
+        var end: SimulatedIncident.ServiceStopKind?
+        var downtime = Duration.zero
+        var becomesNewPod = false
+        var callsLeft: Int?
+        /// Where its pod runs.
+        var node = "node-b"
+    }
+
+    let traits: MaintenanceSimulationOptions
+    var judge: MaintenanceRuleChecker
+    /// The time that passes, which nobody can set.
+    private(set) var now = SimulatedMaintenanceWindow.start
+    private(set) var clockShift = Duration.zero
+    private var agenda: [(at: Instant, incident: SimulatedIncident)] = []
+    private var source: IncidentGenerator?
+    /// When something happened last that the service can only notice by looking.
+    var changedAt = SimulatedMaintenanceWindow.start
+
+    private let firstEntries: [SimulatedMaintenanceEntry]
+    private(set) var entries: [SimulatedMaintenanceEntry]
+    /// The serial number of the standing order.
+    private(set) var order = 1
+    private(set) var troubles: Set<EnvironmentFault> = []
+    /// By entry: the nodes that need it.
+    var needs: [String: Set<String>] = [:]
+    var cordoned: Set<String> = []
+    var run: FakeJournaledRun?
+    var process: FakeRunProcess?
+    var service = ServiceState()
+    var folderRecord: MaintenanceRecord?
+    var clusterRecord: MaintenanceRecord?
+    var pauseRequest: String?
+    /// What the hook has got.
+    var notices: [PendingHookNotification] = []
+    /// The nodes that were patched, in their order.
+    var patched: [String] = []
+    /// What has happened, for a person who looks for the cause of a violation; nil keeps none.
+    var diary: [String]?
+
+    /// - Parameter script: each incident with how long after the start it comes.
+    init(
+        _ traits: MaintenanceSimulationOptions,
+        _ entries: [SimulatedMaintenanceEntry],
+        script: [(Duration, SimulatedIncident)]
+    ) {
+        (self.traits, self.entries, firstEntries) = (traits, entries, entries)
+        judge = MaintenanceRuleChecker(traits, entries)
+        schedule(script)
+    }
+
+    /// A site with a year of incidents.
+    init(seed: UInt64) {
+        var source = IncidentGenerator(seed: seed)
+        let (traits, entries) = source.site()
+        self.init(traits, entries, script: (0..<52).map { (.days(7 * $0) + .seconds(1), .newWeek) })
+        self.source = source
+    }
+
+    var wall: Instant { now + clockShift }
+    var nextIncident: Instant? { agenda.last?.at }
+
+    var nextMoment: Instant? {
+        guard let timer = process?.nextTimer else { return nextIncident }
+        return min(timer, nextIncident ?? timer)
+    }
+
+    var isReadable: Bool { !has(.unreadableSettings) && !has(.signerRemoved) }
+
+    func has(_ trouble: EnvironmentFault) -> Bool { troubles.contains(trouble) }
+
+    mutating func write(_ line: @autoclosure () -> String) {
+        guard diary != nil else { return }
+        let text = "\(wall) \(line())"
+        diary?.append(text)
+    }
+
+    private mutating func schedule(_ incidents: [(Duration, SimulatedIncident)]) {
+        for (delay, incident) in incidents {
+            let at = now + delay
+            agenda.insert((at, incident), at: agenda.firstIndex { $0.at <= at } ?? agenda.count)
+        }
+    }
+
+    mutating func advance(to moment: Instant) {
+        guard moment > now else { return }
+        let isServed = service.isUp && service.end == nil
+        judge.pass(to: moment, troubles: troubles, isServed: isServed, isAtWork: process != nil)
+        now = moment
+        if let timer = process?.nextTimer, timer <= now { continueProcess() }
+        while let next = agenda.last, next.at <= now {
+            agenda.removeLast()
+            happen(next.incident)
+        }
+    }
+
+    private mutating func happen(_ incident: SimulatedIncident) {
+        write("* \(incident)")
+        switch incident {
+        case .newWeek:
+            let (wall, entries) = (wall, firstEntries)
+            return schedule(source?.week(from: wall, entries) ?? [])
+        case .patch(let name):
+            needs[name] = Set(Self.nodes)
+            return judge.notePatch(of: name, for: Self.nodes)
+        case .visit(let aborts):
+            guard judge.isStopped || process == nil && !cordoned.isEmpty else { return }
+            takeUpByHand(aborts: aborts)
+        case .begin(let trouble): begin(trouble)
+        case .end(let trouble):
+            let wasReadable = isReadable
+            troubles.remove(trouble)
+            if isReadable != wasReadable { judge.noteSettings(entries, areUsable: true) }
+        case .killRun: killProcess()
+        case .restart(let end, let downtime, let asNewPod): endService(end, for: downtime, asNewPod: asNewPod)
+        case .killAtCall(let count): service.callsLeft = count
+        case .setClock(let shift):
+            clockShift += shift
+            judge.noteClock(setBy: shift)
+        case .edit(let name, let change):
+            var edited = entries
+            if let index = edited.firstIndex(where: { $0.name == name }) { change(&edited[index]) }
+            replaceEntries(by: edited)
+        case .remove(let name): replaceEntries(by: entries.filter { $0.name != name })
+        case .revoke: replaceEntries(by: [])
+        case .restore: replaceEntries(by: firstEntries)
+        case .pause: pause()
+        case .resume: takeUpByHand(aborts: false)
+        case .abort: takeUpByHand(aborts: true)
+        }
+        changedAt = now
+        judge.noteDisturbance()
+    }
+
+    private mutating func begin(_ trouble: EnvironmentFault) {
+        if trouble == .signerRemoved, !traits.hasOrder || entries.isEmpty { return }
+        let wasReadable = isReadable
+        troubles.insert(trouble)
+        if isReadable != wasReadable { judge.noteSettings(entries, areUsable: false) }
+        if trouble == .apiAway { breakProcessOff() }
+    }
+
+    /// Whoever edits the settings leaves them readable, and a new order has its signatures.
+    private mutating func replaceEntries(by new: [SimulatedMaintenanceEntry]) {
+        troubles.subtract([.unreadableSettings, .signerRemoved])
+        (entries, order) = (new, order + 1)
+        judge.noteSettings(new, areUsable: true)
+    }
+
+    // MARK: The service
+
+    mutating func startService() {
+        (service.number, service.isUp, service.end, service.becomesNewPod) = (service.number + 1, true, nil, false)
+        write("the service starts")
+    }
+
+    /// A graceful end is over when the service has returned. The others take effect at once.
+    mutating func endService(_ end: SimulatedIncident.ServiceStopKind, for downtime: Duration, asNewPod: Bool) {
+        guard service.isUp, service.end == nil || service.end == .graceful else { return }
+        (service.end, service.downtime) = (end, downtime)
+        service.becomesNewPod = service.becomesNewPod || asNewPod && traits.isPod
+        guard end != .graceful else { return }
+        if end == .killedAlone, !traits.isPod { process?.worker.isWatched = false } else { killProcess() }
+    }
+
+    mutating func serviceHasEnded() {
+        service.isUp = false
+        write("the service has ended")
+        if traits.isPod { killProcess() }
+        guard service.becomesNewPod else { return }
+        if clusterRecord != nil, folderRecord != clusterRecord { judge.noteLostRecord() }
+        if pauseRequest != nil { judge.noteLostPauseRequest() }
+        (folderRecord, pauseRequest) = (nil, nil)
+        run?.loseJournal()
+        // An evicted pod is replaced at once, while the nodes of the present wave are cordoned.
+        let closed = cordoned.union(run?.rollout.wave?.nodes ?? [])
+        let free = Self.nodes.filter { $0 != service.node && !closed.contains($0) }
+        service.node = free.first { needs[run?.entry ?? ""]?.contains($0) != true } ?? free.last ?? service.node
+    }
+}

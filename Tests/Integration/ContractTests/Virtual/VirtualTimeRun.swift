@@ -1,0 +1,386 @@
+import ClusterModel
+import Planning
+import Rollout
+import RunScenarios
+import Simulation
+
+/// A random campaign on a random practice cluster in virtual time, with faults and kills, all from one seed.
+struct VirtualTimeRun {
+    var cluster: FakeKubernetes
+    /// Nil where nobody keeps one.
+    var chronicle: SimulationRecording?
+    /// What users of the workloads notice; nil where nobody asks.
+    private(set) var users: OutageAndFailoverRecorder?
+    /// A primary hands over to a replica whose node is done.
+    private var switchesOver = false
+    /// Deployments whose pod leaves by a restarted rollout.
+    private var starters: Set<WorkloadID> = []
+    /// What is done to nodes fails on each of them.
+    var isBad = false
+    private(set) var witness = PDBViolationChecker()
+    private var kills = 0
+    private var script: RandomRunScenario
+    private let outline: RunSpec
+    private var machine: RunStateMachine
+    /// All that outlives a kill.
+    private var journal: [(event: RunEvent, at: Instant)] = []
+    private var queue: [RunEffect] = []
+    private var steps: [(at: Instant, event: RunEvent)] = []
+    private var wake: Instant?
+    private var seen = -1
+    /// Cordoned by somebody else before the campaign.
+    let foreign: String
+
+    static let run = "run-1"
+    private static let morning = Instant(milliseconds: 1_795_413_600_000)
+
+    /// - Parameter isPlanned: the planner's waves in place of nodes by name.
+    init(seed: UInt64, isPlanned: Bool, pace: NextWaveStartPolicy = .wave) {
+        script = RandomRunScenario(seed: seed)
+        cluster = FakeKubernetes(seed: seed, startingAt: Self.morning)
+        let nodes = (1...script.nodeCount).map { "n\($0)" }
+        foreign = "n\(nodes.count + 1)"
+        for (index, name) in (nodes + [foreign]).enumerated() {
+            cluster.create(.node(name: name, zone: index % 2 == 0 ? "b" : "a"))
+        }
+        for app in script.apps { cluster.create(app) }
+        cluster.settle()
+        let waves = isPlanned ? Self.plan(nodes, script.maxOut, cluster) : Self.byName(nodes, script.maxOut)
+        var outline = RunSpec(
+            waves: waves,
+            steps: Dictionary(uniqueKeysWithValues: waves.flatMap(\.nodes).map { ($0, ["service"]) }),
+            rebalances: seed % 2 == 0,
+            pace: pace,
+            deadlines: RunTimeouts(drain: .seconds(300), nodeReady: .seconds(120), recover: .seconds(300))
+        )
+        outline.podCheck = PodStartCheckOptions(notReadyDelay: .seconds(5))
+        (self.outline, machine) = (outline, RunStateMachine(outline))
+        cluster.send("PATCH", "/api/v1/nodes/\(foreign)", ["spec": ["unschedulable": true]])
+    }
+
+    /// A campaign in which nothing goes wrong, watched by the users.
+    ///
+    /// - Parameters:
+    ///   - starters: Deployments whose single pod starts elsewhere before it ends.
+    ///   - switchesOver: a primary hands over to a replica whose node is done.
+    ///   - rebalances: pods move to emptier nodes at the end.
+    init(
+        on cluster: FakeKubernetes,
+        _ waves: [Wave],
+        starters: Set<WorkloadID> = [],
+        switchesOver: Bool = false,
+        rebalances: Bool = false
+    ) {
+        script = RandomRunScenario(seed: 1)
+        (self.cluster, self.starters, foreign) = (cluster, starters, "")
+        outline = RunSpec(
+            waves: waves,
+            steps: Dictionary(uniqueKeysWithValues: waves.flatMap(\.nodes).map { ($0, ["service"]) }),
+            rebalances: rebalances
+        )
+        machine = RunStateMachine(outline)
+        users = OutageAndFailoverRecorder()
+        self.switchesOver = switchesOver
+    }
+
+    private var served: Set<String> {
+        Set(machine.nodes.filter { [.returned, .recovered].contains($0.value.phase) }.keys)
+    }
+
+    private static func byName(_ nodes: [String], _ size: Int) -> [Wave] {
+        stride(from: 0, to: nodes.count, by: size).enumerated().map { number, start in
+            let wave = nodes[start..<min(start + size, nodes.count)]
+            return Wave(number: number + 1, rounds: 1, nodes: Array(wave), moves: [])
+        }
+    }
+
+    private static func plan(_ nodes: [String], _ size: Int, _ cluster: FakeKubernetes) -> [Wave] {
+        let planner = Planner(
+            cluster: cluster.view(),
+            policy: MaintenancePolicy(maxOut: .count(size)),
+            campaign: PlanRequest(purpose: .service, nodeNames: nodes),
+            createdAt: cluster.now
+        )
+        return planner.plan().waves
+    }
+
+    enum RunEnd: Equatable {
+        case finished
+        case halted(String)
+        /// Nothing moved any more.
+        case stuck
+    }
+
+    /// Runs to its end; a halt is taken up again, up to three times.
+    ///
+    /// - Parameter steps: after so many in one go the process dies, and nobody takes the run up again.
+    mutating func drive(dyingAfter steps: Int = .max) -> RunEnd {
+        var end = RunEnd.stuck
+        for _ in 0..<4 {
+            end = driveOnce(atMost: steps)
+            guard case .halted = end else { return end }
+            revive()
+        }
+        return end
+    }
+
+    private mutating func driveOnce(atMost steps: Int) -> RunEnd {
+        for _ in 0..<min(steps, users == nil ? 4000 : 200_000) {
+            let choice = switchesOver ? served : []
+            users?.look(at: &cluster, choice: choice)
+            if let conclusion = machine.conclusion {
+                switch conclusion {
+                case .finished: return .finished
+                case .halted(let reason): return .halted(reason)
+                case .aborted: return .halted("aborted")
+                }
+            }
+            if users == nil, script.below(60) == 0, kills < 3 {
+                kills += 1
+                // Whatever was decided and not yet done is lost; so is what was done and not yet written down.
+                if let effect = queue.first, script.below(2) == 0 { _ = perform(effect) }
+                revive()
+            }
+            if users == nil, script.below(40) == 0 { fault() }
+            if let effect = next() {
+                for event in perform(effect) { record(event) }
+                take(machine.handle(.tick, at: cluster.now))
+            } else if seen != cluster.resourceVersion {
+                seen = cluster.resourceVersion
+                take(machine.handle(.observed(look(runIsThere: true)), at: cluster.now))
+            } else if !advance() {
+                return .stuck
+            }
+        }
+        return .stuck
+    }
+
+    private mutating func next() -> RunEffect? {
+        if let due = steps.firstIndex(where: { $0.at <= cluster.now }) {
+            return .record(steps.remove(at: due).event)
+        }
+        return queue.isEmpty ? nil : queue.removeFirst()
+    }
+
+    private mutating func take(_ effects: [RunEffect]) {
+        for effect in effects {
+            if case .wake(let instant) = effect {
+                wake = min(wake ?? instant, instant)
+            } else {
+                queue.append(effect)
+            }
+        }
+    }
+
+    /// Lets time pass to whatever comes next.
+    private mutating func advance() -> Bool {
+        let moments = [wake, cluster.nextEventTime, steps.map(\.at).min()].compactMap { $0 }
+        guard let next = moments.min() else { return false }
+        // What happens within a fifth of a second is seen together.
+        cluster.advance(to: max(next, cluster.now) + .milliseconds(200))
+        if let moment = wake, moment <= cluster.now {
+            wake = nil
+            take(machine.handle(.tick, at: cluster.now))
+        }
+        return true
+    }
+
+    /// The cluster as it is, which goes into the chronicle too.
+    @discardableResult
+    mutating func look(runIsThere: Bool) -> Cluster {
+        let view = cluster.view()
+        chronicle?.look(at: cluster, view, runIsThere: runIsThere)
+        return view
+    }
+
+    /// A new process reads the journal and goes on.
+    private mutating func revive() {
+        if chronicle != nil { passDead() }
+        queue = []
+        steps = []
+        wake = nil
+        seen = -1
+        machine = RunStateMachine(outline)
+        for entry in journal { machine.apply(entry.event, at: entry.at) }
+        record(.resumed)
+    }
+
+    /// For a while there is no process of the run.
+    private mutating func passDead() {
+        chronicle?.die(lastEvent: journal.last?.at)
+        for _ in 0...script.below(3) {
+            cluster.advance(to: cluster.now + .seconds(1 + script.below(20)))
+            look(runIsThere: false)
+        }
+    }
+
+    private mutating func record(_ event: RunEvent) {
+        journal.append((event, cluster.now))
+        take(machine.handle(.recorded(event), at: cluster.now))
+    }
+
+    // MARK: Deeds
+
+    private mutating func perform(_ effect: RunEffect) -> [RunEvent] {
+        switch effect {
+        case .prove(let wave): return [.waveAdmitted(wave: wave, healthy: health)]
+        case .invite(let nodes, _): return invite(nodes)
+        case .prepare(let node): return [.prepared(node: node, steps: [])]
+        case .cordon(let node):
+            setCordon(of: node, owner: .string(Self.run))
+            return [.cordoned(node: node)]
+        case .uncordon(let node): return uncordon(node)
+        case .evict(let node, let pod, let uid): return [evict(pod, uid, from: node)]
+        case .perform(let node, let step, _):
+            let report = StepReport(name: "service", outcome: isBad ? .failed : .done)
+            let pause = Duration.seconds(1 + Int64(script.below(20)))
+            steps.append((cluster.now + pause, .stepFinished(node: node, step: step, report: report)))
+            return []
+        case .probe(let node):
+            // Every second node has no probe pod, so its first pod is the proof.
+            let hasProbe = (node.utf8.last ?? 0).isMultiple(of: 2)
+            return [hasProbe ? .podStarted(node: node, pod: nil) : .probeUnavailable(node: node, reason: nil)]
+        case .record(let event): return [event]
+        case .rebalance(let mayMove):
+            if let event = machine.nextRelocation(mayMove: mayMove) { return [event] }
+            take(machine.handle(.dropped(effect), at: cluster.now))
+            return []
+        case .delete, .undo, .steer, .knock, .wake, .conclude, .inherit, .evacuate, .deleteNode: return []
+        }
+    }
+
+    private var health: [WorkloadHealth] {
+        LiveCluster(cluster.view()).healthyPods.sorted { $0.key < $1.key }.map { .init(workload: $0, healthy: $1) }
+    }
+
+    /// One at a time, two of them out at most.
+    private mutating func invite(_ nodes: [String]) -> [RunEvent] {
+        guard machine.cordonedNodes.count < 2, let node = nodes.first else {
+            take(machine.handle(.uninvited, at: cluster.now))
+            return []
+        }
+        return [.joined(node: node, healthy: health)]
+    }
+
+    /// - Parameter owner: null takes the cordon away.
+    private mutating func setCordon(of node: String, owner: FakeAPIJSONValue) {
+        var patch: FakeAPIJSONValue = ["metadata": ["annotations": [Node.cordonOwnerAnnotation: owner]]]
+        patch["spec"] = ["unschedulable": owner == .null ? .null : true]
+        cluster.send("PATCH", "/api/v1/nodes/\(node)", patch)
+    }
+
+    private mutating func uncordon(_ node: String) -> [RunEvent] {
+        let spec = cluster.object(.node, ObjectKey(namespace: "", name: node))?["spec"]
+        setCordon(of: node, owner: .null)
+        // A process that is dead had done it already.
+        if spec?["unschedulable"]?.bool != true { return [.foundOpen(node: node), .uncordoned(node: node)] }
+        return [.uncordoned(node: node)]
+    }
+
+    private mutating func evict(_ pod: PodID, _ uid: String, from node: String) -> RunEvent {
+        if let starter = starters.first(where: { $0.namespace == pod.namespace && pod.name.hasPrefix("\($0.name)-") }) {
+            let template: FakeAPIJSONValue = ["metadata": ["annotations": ["evenkeel.io/moved-pod": .string(uid)]]]
+            let path = "/apis/apps/v1/namespaces/\(pod.namespace)/deployments/\(starter.name)"
+            cluster.send("PATCH", path, ["spec": ["template": template]])
+            return .evictionAdmitted(node: node, pod: pod, uid: uid)
+        }
+        let key = ObjectKey(namespace: pod.namespace, name: pod.name)
+        // Before the answer: a copy of the cluster for afterwards would cost more than all else.
+        let look = cluster.object(.pod, key).map { witness.look(at: key, $0, in: cluster) } ?? []
+        let eviction: FakeAPIJSONValue = [
+            "apiVersion": "policy/v1", "kind": "Eviction",
+            "metadata": ["name": .string(pod.name), "namespace": .string(pod.namespace)],
+            "deleteOptions": ["preconditions": ["uid": .string(uid)]],
+        ]
+        switch cluster.send("POST", "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction", eviction).status {
+        case 201:
+            witness.granted(look)
+            return .evictionAdmitted(node: node, pod: pod, uid: uid)
+        case 404, 409: return .podGone(node: node, pod: pod, uid: uid)
+        default:
+            return .evictionRefused(node: node, pod: pod, uid: uid, reason: "429", retryAt: cluster.now + .seconds(5))
+        }
+    }
+
+    // MARK: Faults
+
+    private mutating func fault() {
+        switch script.fault() {
+        case .loss(let number):
+            witness.expectLoss(of: "n\(number)", in: cluster)
+            cluster.reboot(node: "n\(number)", duration: .seconds(10))
+        case .scale(let replicas): change("app0", replicas: replicas)
+        case .tighten:
+            witness.expectChange(in: cluster)
+            let rule: FakeAPIJSONValue = ["maxUnavailable": 1, "minAvailable": .null]
+            cluster.send("PATCH", "/apis/policy/v1/namespaces/shop/poddisruptionbudgets/app0", ["spec": rule])
+        case .controllersStop:
+            cluster.setControllersRunning(false)
+            cluster.advance(to: cluster.now + .seconds(4))
+            cluster.setControllersRunning(true)
+            witness.expectCatchingUp(in: cluster)
+        case .blind:
+            chronicle?.blind(at: cluster.now)
+            take(machine.handle(.blind(since: cluster.now), at: cluster.now))
+        case .late: cluster.advance(to: cluster.now + .seconds(3))
+        }
+        seen = -1
+    }
+
+    private mutating func change(_ app: String, replicas: Int) {
+        witness.expectChange(in: cluster)
+        for plural in ["deployments", "statefulsets"] {
+            let path = "/apis/apps/v1/namespaces/shop/\(plural)/\(app)"
+            cluster.send("PATCH", path, ["spec": ["replicas": FakeAPIJSONValue(replicas)]])
+        }
+    }
+
+    // MARK: What is left
+
+    /// Nodes that are cordoned, and by whom the annotation says; empty for nobody.
+    var cordons: [String: String] {
+        cluster.objects(.node).reduce(into: [:]) { cordons, entry in
+            guard entry.object["spec", "unschedulable"] == true else { return }
+            let owner = entry.object["metadata", "annotations", Node.cordonOwnerAnnotation]?.string
+            cordons[entry.key.name] = owner ?? ""
+        }
+    }
+
+    /// What the run knows to have cordoned.
+    var known: [String] { machine.cordonedNodes }
+    var waves: [Wave] { outline.waves }
+    var plannedNodes: [String] { waves.flatMap(\.nodes) }
+    var events: [RecordedEvent] { journal.map { RecordedEvent(at: $0.at, event: $0.event) } }
+
+    /// How often each node was serviced.
+    var services: [String: Int] {
+        journal.reduce(into: [:]) { counts, entry in
+            if case .stepFinished(let node, _, _) = entry.event { counts[node, default: 0] += 1 }
+        }
+    }
+}
+
+extension FakeKubernetes {
+    fileprivate mutating func create(_ app: RandomRunScenario.ScenarioWorkload) {
+        create(workload: app)
+        create(budget: app)
+    }
+
+    mutating func create(workload app: RandomRunScenario.ScenarioWorkload) {
+        let pod = FakePodTemplate(grace: 2)
+        create(
+            app.isOrdered
+                ? .statefulSet("shop", app.name, replicas: app.replicas, pod: pod)
+                : .deployment("shop", app.name, replicas: app.replicas, pod: pod)
+        )
+    }
+
+    mutating func create(budget app: RandomRunScenario.ScenarioWorkload) {
+        switch app.rule {
+        case .minAvailable(let count): create(.budget("shop", app.name, minAvailable: FakeAPIJSONValue(count)))
+        case .maxUnavailable(let limit):
+            let value = Int(limit).map { FakeAPIJSONValue($0) } ?? .string(limit)
+            create(.budget("shop", app.name, maxUnavailable: value))
+        }
+    }
+}

@@ -1,0 +1,42 @@
+import Foundation
+import Rollout
+import TestSupport
+import Testing
+
+/// Random campaigns in virtual time, watched by somebody who knows nothing of the run.
+struct VirtualTimeRunTests {
+    private static let blocks = 10
+
+    /// `EVENKEEL_SEED` begins elsewhere; `make soak` asks for more of them.
+    private static let start = environment("EVENKEEL_SEED") ?? 1
+    private static let count = environment("EVENKEEL_CAMPAIGNS") ?? UInt64(TestThoroughness.cases(20, of: 1000))
+
+    static func environment(_ name: String) -> UInt64? {
+        ProcessInfo.processInfo.environment[name].flatMap { UInt64($0) }
+    }
+
+    @Test(arguments: 0..<blocks)
+    func `no campaign exceeds a budget by an eviction or forgets a node`(block: Int) {
+        var (evictions, finished, nodes) = (0, 0, 0)
+        for index in stride(from: block, to: Int(Self.count), by: Self.blocks) {
+            let seed = Self.start + UInt64(index)
+            let isPlanned = index / Self.blocks % 5 == 0
+            var campaign = VirtualTimeRun(seed: seed, isPlanned: isPlanned, pace: index % 3 == 0 ? .eager : .wave)
+            let end = campaign.drive()
+            evictions += campaign.witness.evictions
+            if end == .finished { finished += 1 }
+            nodes += campaign.plannedNodes.count
+            #expect(campaign.witness.violations.isEmpty, "seed \(seed)")
+            #expect(end != .stuck, "seed \(seed)")
+            var expected = [campaign.foreign: ""]
+            for node in campaign.known { expected[node] = VirtualTimeRun.run }
+            #expect(campaign.cordons == expected, "seed \(seed): \(end)")
+            if end == .finished {
+                #expect(campaign.known.isEmpty, "seed \(seed)")
+                #expect(Set(campaign.services.keys) == Set(campaign.plannedNodes), "seed \(seed)")
+            }
+        }
+        // A suite in which nothing happens would prove nothing.
+        #expect(evictions > 0 && finished > 0 && nodes > 0)
+    }
+}

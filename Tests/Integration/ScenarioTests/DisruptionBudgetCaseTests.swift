@@ -1,0 +1,358 @@
+import ClusterModel
+import Planning
+import Simulation
+import Testing
+
+struct DisruptionBudgetCaseTests {
+    @Test(
+        arguments: PlanCases.of(
+            DisruptionBudgetCases.cases,
+            OperatorManagedPDBCases.cases,
+            DefaultBudgetCases.cases,
+            ServiceGroupCases.cases,
+            LeaderWorkerSetCases.cases
+        )
+    )
+    func `no more pods are away than may be`(_ example: PlanCase) throws { try example.check() }
+
+    @Test func `the default budget counts whole groups`() throws {
+        let leaders = WorkloadID(kind: "StatefulSet", namespace: "ai", name: "llm")
+        var situation = LeaderWorkerSetCases.both()
+        #expect(try situation.cluster().groups(ledBy: leaders)?.healthy == 2)
+        for pod in ["llm-0", "llm-0-1", "llm-1-1"] {
+            situation = situation.with(pod, "status.conditions", [SpecBuilder.ready("False")])
+            let cluster = try situation.cluster()
+            let count = try #require(cluster.groups(ledBy: leaders))
+            #expect(count == ReplicaCount(wanted: 2, healthy: pod == "llm-1-1" ? 0 : 1, staying: 2))
+            let worker = WorkloadID(kind: "StatefulSet", namespace: "ai", name: "llm-1")
+            #expect(LiveCluster(cluster).defaultCount(of: worker) == count)
+        }
+        let restarting = try LeaderWorkerSetCases.both().without("llm-1").without("llm-1-1").cluster().groups(
+            ledBy: leaders
+        )
+        #expect(restarting?.wanted == 2 && restarting?.healthy == 1, "a group that starts anew still counts")
+    }
+}
+
+private let three = TestCluster(workers: 3)
+
+/// Budgets and the pods under them as strangers' clusters have them.
+private enum DisruptionBudgetCases {
+    static func trio(_ id: String, _ spec: FakeAPIJSONValue = [:]) -> TestCluster {
+        three.statefulSet(id, replicas: 3).pods(id, on: threeWorkers, of: "StatefulSet", spec: spec)
+    }
+
+    @PlanCases static var cases: [PlanCase] {
+        let fellows: FakeAPIJSONValue = ["matchExpressions": [SpecBuilder.requirement("app", in: ["etcd"])]]
+        let apart: FakeAPIJSONValue = [
+            SpecBuilder.required: [["labelSelector": fellows, "topologyKey": .string(TestLabels.host)]]
+        ]
+        PlanCase("a quorum of three that may not share a node is served one node at a time")
+            .given(trio("shop/etcd", ["affinity": ["podAntiAffinity": apart]]).budget("shop/etcd", ["minAvailable": 2]))
+            .maxOut(3).waves([["w-1"], ["w-2"], ["w-3"]]).obstacles([])
+        let local = trio("shop/kafka").each(0...2) { situation, number in
+            situation.with("kafka-\(number)", "spec", adding: SpecBuilder.mounting("data-\(number)"))
+                .volume(
+                    "pv-\(number)",
+                    SpecBuilder.reached(from: [threeWorkers[number]]).and(["local": ["path": "/data"]]),
+                    mode: nil
+                )
+                .claim("shop/data-\(number)", to: "pv-\(number)")
+        }
+        PlanCase("a stateful set on local disks needs no waiver for each pod")
+            .given(local).maxOut(3).waves(ofSizes: [1, 1, 1]).tells(.volume, times: 3).being(.warning)
+        let led = trio("shop/pg").pod("shop/leader", on: "w-1", of: "StatefulSet/pg", app: "leader")
+        PlanCase("a budget of the primary alone expects one pod, and raising the replicas is no way out")
+            .given(led.budget("shop/leader", ["minAvailable": 1])).obstacle().of(.impossibleBudget)
+            .saying("…wants 1 healthy of 1…").advising("let another pod of StatefulSet shop/pg take over…")
+
+        // Who only changes the budget or the replicas finds it spent.
+        let web = three.workload("shop/web", on: twoWorkers)
+        let tight = web.budget("shop/web", ["minAvailable": 2])
+        let raise = "raise the replicas to 3 (with an autoscaler: its minReplicas), or lower minAvailable"
+        PlanCase("a budget that is never enough says as well which pod is broken")
+            .given(tight).obstacle().of(.impossibleBudget).saying("…ever").advising(raise)
+            .given(tight.with("web-2", "status.conditions", [SpecBuilder.ready("False")])).obstacle().of(
+                .impossibleBudget
+            )
+            .saying("…ever, and shop/web-2 is not Ready").advising("make its pods ready, then \(raise)")
+
+        let shares: [FakeAPIJSONValue] = [["maxUnavailable": 1], ["maxUnavailable": "25%"], ["minAvailable": "50%"]]
+        for rule in shares {
+            PlanCase(
+                "a share of pods whose kind has no scale is refused for ever, with the rule that works: \(rule.text)"
+            )
+            .given(three.pods("ml/ray", on: threeWorkers, of: "RayCluster").budget("ml/ray", rule)).waves([])
+            .obstacles(only: [.uncountedBudget]).saying("…RayCluster…")
+            .advising("…with a whole number for minAvailable")
+        }
+        let job = web.pod("shop/migrate", on: "w-3", of: "Job", app: "web").budget("shop/web", ["maxUnavailable": 1])
+        PlanCase("a Job's pod under a budget of a share keeps all pods in place, though it has ended")
+            .given(job, job.with("migrate", "status.phase", "Succeeded")).only("w-1")
+            .obstacles([.uncountedBudget]).advising("…selects no pod of a Job…")
+            .forced(["w-1"], ["shop/web-1": "w-2"]).isRefused(where: \.isOfBudget)
+        let twice = three.pod("shop/x", on: "w-1")
+            .each(["shop/one", "shop/two"]) { $0.budget($1, ["minAvailable": 1], selecting: ["app": "x"]) }
+        PlanCase("of two budgets that select a pod, each that lets nothing go is told at once")
+            .given(twice).only("w-1").obstacles(only: [.twoBudgets, .impossibleBudget]).blocks(["w-1", "w-1", "w-1"])
+
+        // The first pod would wait for the node, and its budget keeps the second one there for ever.
+        let pinned = three.controller("StatefulSet", "shop/x", replicas: 2)
+            .each(["shop/x-1", "shop/x-2"]) { $0.pod($1, on: "w-1", of: "StatefulSet", pinned: true) }
+        let waits = ["shop/x-1": "w-1", "shop/x-2": "w-1"]
+        PlanCase("a waiver lets pods wait for their node only as far as their budget lets all of them leave it")
+            .given(pinned.budget("shop/x", ["minAvailable": 1])).only("w-1").waiving(.pinnedPod, ["shop/x"])
+            .takes([]).obstacles([.budgetDeadlock]).forced(["w-1"], waits, rounds: 2).isRefused()
+            .given(pinned.budget("shop/x", ["minAvailable": 0])).only("w-1").waiving(.pinnedPod, ["shop/x"])
+            .takes(["w-1"]).obstacles([]).forced(["w-1"], waits).isRefused(false)
+    }
+}
+
+/// Budgets that operators make, and lift when a node is cordoned.
+private enum OperatorManagedPDBCases {
+    /// Whose budget it is, and what that selects.
+    static let keepers: [(name: String, labels: [String: String])] = [
+        ("Longhorn", ["longhorn.io/component": "instance-manager", "longhorn.io/node": "x"]),
+        ("KubeVirt", ["kubevirt.io/created-by": "x"]),
+        ("Strimzi", ["strimzi.io/cluster": "x", "strimzi.io/kind": "Kafka", "strimzi.io/name": "x-kafka"]),
+        ("CloudNativePG", ["cnpg.io/cluster": "x", "cnpg.io/instanceRole": "primary"]),
+        ("CloudNativePG", ["cnpg.io/cluster": "x", "role": "primary"]),
+        (
+            "EDB Postgres for Kubernetes",
+            ["k8s.enterprisedb.io/cluster": "x", "k8s.enterprisedb.io/instanceRole": "primary"]
+        ),
+        ("Zalando's postgres-operator", ["application": "spilo", "cluster-name": "x", "spilo-role": "master"]),
+        ("Rook", ["topology-location-host": "x"]), ("Portworx", ["operator.libopenstorage.org/node-name": "x"]),
+    ]
+
+    /// Poolers, connectors, exporters, gateways, and what serves the operator itself.
+    static let ordinary: [[String: String]] = [
+        ["cnpg.io/poolerName": "x"], ["cnpg.io/cluster": "x", "cnpg.io/podRole": "pooler"],
+        ["k8s.enterprisedb.io/poolerName": "x"],
+        ["strimzi.io/cluster": "x", "strimzi.io/kind": "KafkaConnect", "strimzi.io/name": "x-connect"],
+        ["strimzi.io/cluster": "x", "strimzi.io/kind": "Kafka", "strimzi.io/name": "x-kafka-exporter"],
+        ["application": "db-connection-pooler", "cluster-name": "x"], ["application": "spilo", "cluster-name": "x"],
+        ["longhorn.io/component": "share-manager"], ["kubevirt.io": "virt-api"], ["rook_file_system": "x"],
+        ["name": "x", "storage": "true"], ["kibana.k8s.elastic.co/name": "x"],
+    ]
+
+    static let conditions: [(labels: [String: String], end: String)] = [
+        (["elasticsearch.k8s.elastic.co/cluster-name": "x"], "Elasticsearch is green"),
+        (["app": "rook-ceph-mon"], "all monitors of Ceph are in quorum"),
+        (["cluster-name": "x", "critical-operation": "true"], "that label is gone from its pods"),
+    ]
+
+    /// Pods with these labels, under a budget that wants all of them.
+    static func kept(_ labels: [String: String], on nodes: [String] = threeWorkers, of kind: String) -> TestCluster {
+        three.pods("db/x", on: nodes, of: kind, labels: labels)
+            .budget("db/x", ["minAvailable": FakeAPIJSONValue(nodes.count)], selecting: labels)
+    }
+
+    @PlanCases static var cases: [PlanCase] {
+        for (name, labels) in keepers {
+            PlanCase("a budget that its operator lifts is no obstacle: \(labels)")
+                .given(kept(labels, of: "Thing")).maxOut(3).waves(ofSizes: [1, 1, 1]).obstacles([])
+                .tells(.operatorBudget).saying("…belongs to \(name), which…")
+        }
+        let primary = kept(["cnpg.io/cluster": "x", "cnpg.io/instanceRole": "primary"], on: twoWorkers, of: "Cluster")
+        for (name, isThere) in [("cnpg-controller-manager", true), ("something-else", false)] {
+            PlanCase("an operator that is nowhere in the cluster is missed: \(name)")
+                .given(primary.pod("system/\(name)-1", on: "w-3", app: "o")).tells(.operatorBudget)
+                .being(isThere ? .note : .warning).saying("…; but no pod of CloudNativePG is in the cluster", !isThere)
+        }
+        for labels in ordinary {
+            let single = kept(labels, on: ["w-1"], of: "ReplicaSet").with(
+                "x",
+                "metadata.labels",
+                FakeAPIJSONValue(labels)
+            )
+            PlanCase("a budget that nobody lifts is an obstacle, whatever its vendor lifts elsewhere: \(labels)")
+                .given(single.controller("ReplicaSet", "db/x").pod("db/y-1", on: "w-2"))
+                .obstacles([.impossibleBudget]).takes(inAnyOrder: ["w-2", "w-3"])
+                .forced(["w-1"], ["db/x-1": "w-2"]).isRefused(where: \.isOfBudget)
+        }
+        for (labels, end) in conditions {
+            PlanCase("a budget that its operator lifts for no cordon is waited for: \(end)")
+                .given(kept(labels, of: "StatefulSet")).obstacle().of(.spentBudget)
+                .advising("wait until \(end), and plan again")
+        }
+
+        // Since its 1.18.3, Rook writes an expression where a label was.
+        let osds = three.each(1...6) {
+            $0.pod(
+                "storage/osd-\($1)",
+                on: "w-\(($1 + 1) / 2)",
+                of: "ReplicaSet/osd-\($1)",
+                app: "rook-ceph-osd",
+                pinned: true
+            )
+        }
+        .budget("storage/osd", ["maxUnavailable": 1], selecting: ["app": "rook-ceph-osd"])
+        let expression: FakeAPIJSONValue = ["matchExpressions": [SpecBuilder.requirement("app", in: ["rook-ceph-osd"])]]
+        PlanCase("the storage pods of a node go together, however Rook selects them")
+            .given(osds, osds.with("osd", "spec.selector", expression)).obstacles([]).takes(count: 3)
+
+        // Its pooler bears the name of the cluster too, and cannot take over.
+        for domain in ["cnpg.io", "k8s.enterprisedb.io"] {
+            let alone = kept(
+                ["\(domain)/cluster": "x", "\(domain)/instanceRole": "primary"],
+                on: ["w-1"],
+                of: "Cluster"
+            )
+            PlanCase("a database of one instance cannot be moved by its operator: \(domain)")
+                .given(alone.pod("db/pooler", on: "w-2", labels: ["\(domain)/cluster": "x"]))
+                .obstacles([.impossibleBudget]).advising("…second instance, or set enablePDB to false…")
+                .never(.unknownController)
+        }
+
+        // An operator's budget that leaves room for one pod is nobody's but the API server's while a pod is broken.
+        for labels in [["app": "rook-ceph-mon"], ["strimzi.io/name": "c-kafka"], ["cnpg.io/instanceRole": "replica"]] {
+            let members = three.each(1...3) {
+                $0.pod("db/x-\($1)", on: "w-\($1)", of: "StatefulSet/x-\($1)", app: "x", ready: $1 < 3, labels: labels)
+            }
+            PlanCase("a budget that a broken pod has spent is spent, whoever made it: \(labels)")
+                .given(members.budget("db/x", ["minAvailable": 2], selecting: labels))
+                .takes(["w-3"]).obstacles(only: [.spentBudget]).obstacle(on: "w-1")
+        }
+    }
+}
+
+/// Workloads without a budget, and room elsewhere.
+private enum DefaultBudgetCases {
+    static func members(of kind: String, on nodes: [String], restart: FakeAPIJSONValue = "Always") -> TestCluster {
+        TestCluster(workers: 4).pods("db/x", on: nodes, of: kind, spec: ["restartPolicy": restart])
+    }
+
+    @PlanCases static var cases: [PlanCase] {
+        // One pod of the old version and one of the new, as in the middle of a canary: one serves while the other moves.
+        for (part, whole) in [("ReplicaSet", "Rollout"), ("ReplicationController", "DeploymentConfig")] {
+            let canary = TestCluster(workers: 4).each(zip(["shop/web-old", "shop/web-new"], twoWorkers)) {
+                $0.controller(part, $1.0, app: "web", manager: "\(whole)/web")
+                    .pod("\($1.0)-1", on: $1.1, of: part, app: "web")
+            }
+            PlanCase("the versions of a rollout share one default budget: \(whole)")
+                .given(canary).only("w-1", "w-2").maxOut(2).rounds([2]).never(.singleReplica)
+        }
+        for kind in ["Cluster", "VitessShard", "StatefulSet"] {
+            PlanCase("members of a database without a budget leave one by one, whoever makes them: \(kind)")
+                .given(members(of: kind, on: threeWorkers)).only("w-1", "w-2").maxOut(2).rounds([2])
+                .given(members(of: kind, on: threeWorkers)).only("w-1", "w-2").maxOut(2).defaultBudget(nil).rounds([1])
+                .forged { $0.policy.defaultBudget = .count(1) }.isRefused()
+        }
+        PlanCase("members of a database on one node leave it in as many rounds")
+            .given(members(of: "VitessShard", on: ["w-1", "w-1", "w-1"])).only("w-1").rounds([3]).obstacles([])
+        PlanCase("steps of a workflow are no members of anything, and leave together")
+            .given(members(of: "Workflow", on: ["w-1", "w-1", "w-1"], restart: "Never")).only("w-1").rounds([1])
+    }
+}
+
+/// Single pods of several workloads that stand behind one Service, or belong to one object of an operator.
+private enum ServiceGroupCases {
+    /// The workloads `shop/keeper-a`, `-b` and `-c` behind one Service, each pod on a node of its own.
+    static func quorum(of kind: String = "StatefulSet", pinned: Bool = false) -> TestCluster {
+        three.service("shop/keeper").each(zip(["a", "b", "c"], threeWorkers)) { situation, member in
+            let (id, labels) = ("shop/keeper-\(member.0)", ["member": member.0])
+            return situation.object(kind, id, api: "apps/v1", ["spec": ["replicas": 1]])
+                .pod("\(id)-0", on: member.1, of: kind, app: "keeper", pinned: pinned, labels: labels)
+        }
+    }
+
+    /// As Crunchy's operator runs a database, and Rook the managers of Ceph.
+    ///
+    /// - Parameter apps: what each of the three workloads runs.
+    static func system(of apps: [String], keeping least: FakeAPIJSONValue, pinned: Bool = false) -> TestCluster {
+        let labels = ["cluster": "pg"]
+        return three.budget("shop/pg", ["minAvailable": least], selecting: labels).each(0...2) { situation, number in
+            let (id, app, node) = ("shop/pg-\(number + 1)", apps[number], threeWorkers[number])
+            let spec = pinned ? SpecBuilder.pinned(to: node) : [:]
+            return situation.controller("StatefulSet", id, app: app, manager: "PostgresCluster/pg", template: spec)
+                .pod("\(id)-0", on: node, of: "StatefulSet", app: app, labels: labels, spec: spec)
+        }
+    }
+
+    /// Two workloads of one manager, whose pods may run on their own nodes only.
+    static func pair(_ kind: String, _ names: [String], manager: String) -> TestCluster {
+        TestCluster(workers: 2).each(zip(names, twoWorkers)) {
+            $0.controller(kind, "shop/\($1.0)", app: "store", manager: manager)
+                .pod("shop/\($1.0)-0", on: $1.1, of: kind, app: "store", pinned: true)
+        }
+    }
+
+    @PlanCases static var cases: [PlanCase] {
+        let overlapping = quorum().with("keeper", "spec.selector", ["left": "yes"])
+            .service("shop/other", ["selector": ["right": "yes"]])
+            .each([("a", "left"), ("b", "left"), ("b", "right"), ("c", "right")]) {
+                $0.with("keeper-\($1.0)-0", "metadata.labels.\($1.1)", "yes")
+            }
+        let oneDisk = quorum().claim("shop/data", to: "disk", mode: "ReadWriteOnce")
+            .each(["keeper-a-0", "keeper-b-0"]) { $0.with($1, "spec", adding: SpecBuilder.mounting("data")) }
+        let guarded = quorum().budget("shop/a", ["maxUnavailable": 1], selecting: ["member": "a"])
+        let partners: [(which: String, situation: TestCluster, names: [String])] = [
+            ("all that there is behind a Service", quorum(), ["a", "b", "c"]),
+            ("none beside a workload that can lose a pod", quorum().with("keeper-a", "spec.replicas", 2), []),
+            ("none that nothing selects", quorum().with("keeper", "spec.selector", [:]), []),
+            ("those of Services that overlap", overlapping, ["a", "b", "c"]),
+            ("not one with a budget of its own", guarded, ["b", "c"]),
+            ("not one that can only leave with another", oneDisk, ["a", "c"]),
+        ]
+        let last = WorkloadID(kind: "StatefulSet", namespace: "shop", name: "keeper-c")
+        for (which, situation, names) in partners {
+            PlanCase("workloads of one pod share a default budget: \(which)")
+                .given(situation)
+                .inCluster { $0.partners[last, default: []].map(\.name) == names.map { "keeper-\($0)" } }
+        }
+        PlanCase("single pods without an identity are no quorum, though they share a Service")
+            .given(quorum(of: "ReplicaSet")).inCluster { $0.partners.isEmpty }
+            .given(quorum(of: "ReplicaSet").with("keeper-a-0", "status.conditions", [SpecBuilder.ready("False")]))
+            .only("w-2", "w-3").takes(count: 2)
+        // PD: as TiDB's operator makes its members.
+        PlanCase("a quorum of single pods never leaves at once, also where each has an unknown controller")
+            .given(quorum(), quorum(of: "PD")).maxOut(3).takes(count: 3).inEachWave { $0.moves.count <= $0.rounds }
+            .given(quorum(pinned: true)).maxOut(3).waves(ofSizes: [1, 1, 1])
+
+        PlanCase("a member of a system is not missed while its budget keeps others in place")
+            .given(system(of: ["pg", "pg", "pg"], keeping: 1)).takes(count: 3).never(.singleReplica)
+        PlanCase("single pods are missed if all may leave at once, or if they do different work")
+            .given(system(of: ["pg", "pg", "pg"], keeping: 0), system(of: ["pg", "pooler", "backup"], keeping: 1))
+            .tells(.singleReplica, times: 3)
+        // As the monitors of Ceph do, which Rook ties to their nodes.
+        for least in [1, 0] {
+            PlanCase("a member that waits for its node is away, and down only if all may be: \(least) must stay")
+                .given(system(of: ["mon", "mon", "mon"], keeping: FakeAPIJSONValue(least), pinned: true)).takes(
+                    count: 3
+                )
+                .tells(.pinnedPod, times: 3).each { ($0.outage != nil) == (least == 0) }
+        }
+        // As the leaders and followers of a Redis cluster, and the monitors of Ceph.
+        for kind in ["StatefulSet", "Deployment"] {
+            PlanCase("workloads of one object of an operator are never down together: \(kind)")
+                .given(pair(kind, ["leader", "follower"], manager: "Store/one")).maxOut(2).waves(ofSizes: [1, 1])
+        }
+        PlanCase("whoever installs things for somebody makes no system of them")
+            .given(pair("StatefulSet", ["mail", "wiki"], manager: "HelmRelease/one")).maxOut(2).waves(ofSizes: [2])
+    }
+}
+
+/// A LeaderWorkerSet of two groups, `ai/llm-0` and `ai/llm-1`, of a leader and a worker each, on four of five nodes.
+private enum LeaderWorkerSetCases {
+    static func both(pinned: Bool = false) -> TestCluster {
+        TestCluster(workers: 5).controller("StatefulSet", "ai/llm", replicas: 2).each(0...1) { situation, group in
+            let labels = [
+                "leaderworkerset.sigs.k8s.io/name": "llm", "leaderworkerset.sigs.k8s.io/group-index": "\(group)",
+            ]
+            let (id, kind) = ("ai/llm-\(group)", "StatefulSet")
+            return situation.controller(kind, id, app: "llm")
+                .pod(id, on: "w-\(2 * group + 1)", of: kind, pinned: pinned, labels: labels)
+                .pod("\(id)-1", on: "w-\(2 * group + 2)", of: kind, app: "llm", pinned: pinned, labels: labels)
+        }
+    }
+
+    @PlanCases static var cases: [PlanCase] {
+        PlanCase("two groups are never down at once")
+            .given(both()).maxOut(4).takes(count: 5).inEachWave { $0.moves.count <= $0.rounds }
+            .holds { $0.waves.contains { $0.moves.count > 1 } }
+            .given(both(pinned: true)).maxOut(4).takes(count: 5).inEachWave { $0.moves.count < 2 }
+        PlanCase("a percentage is one of the groups, not of their pods")
+            .given(both()).maxOut(4).defaultBudget(.percent(50)).inEachWave { $0.moves.count <= $0.rounds }
+    }
+}

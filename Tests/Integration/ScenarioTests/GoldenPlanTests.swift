@@ -1,0 +1,92 @@
+import ClusterModel
+import Foundation
+import Planning
+import Reporting
+import Rollout
+import Simulation
+import TestSupport
+import Testing
+
+/// What Evenkeel makes of every sample cluster, as it was recorded: waves, findings by their ids, and simulated nights.
+///
+/// A change of the planner shows here what else it changes. `EVENKEEL_RECORD=1` records anew what was looked through.
+struct GoldenPlanTests {
+    private static let now = Instant(milliseconds: 1_798_000_000_000)
+    /// Of each sample: some 200 in all.
+    private static let nights = 4
+
+    @Test(arguments: SampleClusters.names)
+    func `plans, findings and nights of a sample cluster are as recorded`(name: String) async throws {
+        let cluster = try SampleClusters.cluster(name)
+        var record = PlanTranscript(cluster)
+        let service = record.plan(.service, at: Self.now)
+        if let version = cluster.presentVersion {
+            _ = record.plan(.upgrade(to: Version(major: version.major, minor: version.minor + 1)), at: Self.now)
+        }
+        let workers = cluster.nodes.filter { !cluster.controlPlane.contains($0.name) && !$0.isVirtual }
+        if let last = workers.last { _ = record.plan(.replace(node: last.name, with: nil), at: Self.now) }
+        let rehearsal = PlanSimulator(service, on: cluster, SimulationParameters(), pace: .eager, seed: 1)
+        if !service.waves.isEmpty { record.add(await rehearsal.nights(Self.nights)) }
+        try GoldenFile.expect(record.text, is: "\(name).txt")
+        #expect(record.untold.isEmpty, "a page in Korean has no words for \(record.untold.sorted())")
+    }
+}
+
+/// The outcomes for one cluster, a line each.
+private struct PlanTranscript {
+    private let cluster: Cluster
+    private var lines: [String] = []
+    /// Most findings are the same whatever is planned.
+    private var told: Set<String> = []
+    /// What findings say that can only be said in English.
+    private(set) var untold: Set<String> = []
+    /// The texts of these are rows of the table of releases, which is in English.
+    private static let rulesOfReleases: Set<Finding.Rule> = [.versionNote, .removedAPI, .removedVolume, .addOn]
+
+    init(_ cluster: Cluster) { self.cluster = cluster }
+
+    var text: String { lines.joined(separator: "\n") + "\n" }
+
+    mutating func plan(_ purpose: PlanRequest.PlanKind, at now: Instant) -> Plan {
+        let campaign = PlanRequest(purpose: purpose)
+        let plan = Planner(cluster: cluster, policy: MaintenancePolicy(), campaign: campaign, createdAt: now).plan()
+        let (totals, bounds) = (plan.totals, plan.bounds)
+        lines.append("# \(purpose)")
+        lines.append(
+            "waves \(totals.waves) of \(bounds.waves), rounds \(totals.rounds) of \(bounds.rounds), "
+                + "evictions \(totals.evictions) of \(bounds.evictions)"
+        )
+        for wave in plan.waves { lines.append(line(for: wave)) }
+        for finding in plan.findings {
+            let subjects = [finding.node, finding.pod.map { "\($0)" }, finding.budget.map { "\($0)" }, finding.subject]
+            let id = ["\(finding.severity)", finding.rule.rawValue] + subjects.map { $0 ?? "-" }
+            let line = "\(id.joined(separator: " ")): \(finding.message) [\(finding.fix)]"
+            if told.insert(line).inserted { lines.append(line) }
+            if Self.rulesOfReleases.contains(finding.rule) { continue }
+            for message in [finding.problem, finding.advice] {
+                untold.formUnion(ReportLanguage.ko.untold(in: message))
+            }
+        }
+        return plan
+    }
+
+    /// Pods are counted by where they go, and those that wait for their node are named.
+    private func line(for wave: Wave) -> String {
+        let targets = Dictionary(grouping: wave.moves.filter { $0.to != $0.from }, by: \.to)
+        let places = targets.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value.count)" }
+        let waiting = wave.moves.filter { $0.to == $0.from }.map { "\($0.pod)" }.sorted()
+        return "wave \(wave.number) (\(wave.rounds)): \(wave.nodes.joined(separator: " ")) -> "
+            + (places + (waiting.isEmpty ? [] : ["waiting: " + waiting.joined(separator: " ")])).joined(separator: ", ")
+    }
+
+    mutating func add(_ nights: [SimulatedRun]) {
+        lines.append("# nights")
+        for night in nights {
+            let outages = night.outages.map { "\($0.workload) \(Int($0.seconds)) s" }.sorted()
+            lines.append(
+                "\(night.number): \(night.end), \(night.returns.count) nodes in \(Int(night.returns.last ?? 0)) s, "
+                    + "\(night.broken) broken" + outages.map { "; \($0)" }.joined()
+            )
+        }
+    }
+}

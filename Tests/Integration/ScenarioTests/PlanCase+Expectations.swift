@@ -1,0 +1,206 @@
+import ClusterModel
+import Planning
+import Testing
+
+// MARK: - What is asked for
+
+extension PlanCase {
+    func only(_ nodes: String...) -> PlanCase { asking { $0.campaign.nodeNames = nodes } }
+
+    /// A node that does not come back, so that no pod may wait for it.
+    func leaving(_ node: String, for heir: String? = nil) -> PlanCase {
+        asking { $0.campaign.purpose = .replace(node: node, with: heir) }
+    }
+
+    func upgrade(to version: String) -> PlanCase {
+        asking { $0.campaign.purpose = .upgrade(to: try #require(Version(version))) }
+    }
+
+    func maxOut(_ count: Int) -> PlanCase { asking { $0.policy.maxOut = .count(count) } }
+    func defaultBudget(_ budget: CountOrPercent?) -> PlanCase { asking { $0.policy.defaultBudget = budget } }
+    func jobs(_ jobs: JobPolicy) -> PlanCase { asking { $0.policy.jobs = jobs } }
+    func waitingForJobs() -> PlanCase { jobs(.wait(upTo: .seconds(1800))) }
+
+    /// - Parameter day: its last one; without it the waiver lasts a second.
+    func waiving(_ rule: Finding.Rule, _ subjects: [String], until day: String? = nil) -> PlanCase {
+        asking { request in
+            let end = day ?? "\(request.now + .seconds(1))"
+            request.policy.waivers += try subjects.map {
+                try Waiver(text: "\(rule.rawValue) \($0) until \(end): agreed")
+            }
+        }
+    }
+}
+
+// MARK: - Waves
+
+extension PlanCase {
+    private func has<Value: Equatable & Sendable>(
+        _ what: String,
+        _ wanted: Value,
+        _ value: @escaping @Sendable (Plan) -> Value
+    ) -> PlanCase {
+        then { $0.expect(what, value($0.plan), wanted) }
+    }
+
+    func takes(_ nodes: [String]) -> PlanCase { has("nodes", nodes) { $0.nodes } }
+    func takes(inAnyOrder nodes: [String]) -> PlanCase { has("nodes", nodes.sorted()) { $0.nodes.sorted() } }
+    func takes(count: Int) -> PlanCase { has("nodes", count) { $0.nodes.count } }
+    func waves(_ nodes: [[String]]) -> PlanCase { has("waves", nodes) { $0.waves.map(\.nodes) } }
+    func waves(count: Int) -> PlanCase { has("waves", count) { $0.waves.count } }
+    func waves(ofSizes sizes: [Int]) -> PlanCase { has("sizes", sizes) { $0.waves.map(\.nodes.count) } }
+    func rounds(_ rounds: [Int]) -> PlanCase { has("rounds", rounds) { $0.waves.map(\.rounds) } }
+
+    /// The places of all pods that leave, sorted. One that waits for its node has that as its place.
+    func moves(to nodes: [String]) -> PlanCase { has("places", nodes) { $0.moves.map(\.to).sorted() } }
+    func moves(pods: [String]) -> PlanCase { has("pods", pods) { $0.moves.map(\.pod.name) } }
+
+    /// Whether the pods of `w-1` find a place on another node.
+    func canLeave(_ isSo: Bool = true) -> PlanCase { leaving("w-1").waves(count: isSo ? 1 : 0) }
+
+    /// For what has no word here.
+    func holds(_ condition: @escaping @Sendable (Plan) -> Bool) -> PlanCase { has("condition", true, condition) }
+
+    func inEachWave(_ condition: @escaping @Sendable (Wave) -> Bool) -> PlanCase {
+        holds { $0.waves.allSatisfy(condition) }
+    }
+
+    func inCluster(_ condition: @escaping @Sendable (Cluster) -> Bool) -> PlanCase {
+        then { $0.expect("condition of the cluster", condition(try $0.situation.cluster()), true) }
+    }
+}
+
+extension Plan {
+    var moves: [PlannedMove] { waves.flatMap(\.moves) }
+}
+
+// MARK: - Findings
+
+extension PlanCase {
+    /// Names findings for the words that follow.
+    ///
+    /// - Parameter times: how many there are; nil for any number but none, of which the first is named.
+    func finds(times: Int? = nil, where isMeant: @escaping @Sendable (Finding) -> Bool) -> PlanCase {
+        then { outcome in
+            outcome.findings = Array(outcome.plan.findings.filter(isMeant).prefix(times == nil ? 1 : .max))
+            outcome.expect("findings", outcome.findings.count, times ?? 1)
+        }
+    }
+
+    func tells(_ rule: Finding.Rule, times: Int? = nil) -> PlanCase { finds(times: times) { $0.rule == rule } }
+    func never(_ rules: Finding.Rule...) -> PlanCase { finds(times: 0) { rules.contains($0.rule) } }
+
+    func warns(_ rule: Finding.Rule, times: Int? = nil) -> PlanCase {
+        finds(times: times) { $0.rule == rule && $0.severity == .warning }
+    }
+
+    /// The first obstacle, or the first of those that fit.
+    func obstacle(on node: String? = nil, saying message: String = "…", advising fix: String = "…") -> PlanCase {
+        finds { $0.severity == .obstacle && (node == nil || $0.node == node) && $0.says(message, fix) }
+    }
+
+    private func allObstacles() -> PlanCase { then { $0.findings = $0.plan.obstacles } }
+
+    func obstacles(_ rules: [Finding.Rule]) -> PlanCase {
+        has("obstacles", rules) { $0.obstacles.map(\.rule) }.allObstacles()
+    }
+
+    /// Each of these rules at least once, and no other.
+    func obstacles(only rules: Set<Finding.Rule>) -> PlanCase {
+        has("obstacles", rules) { Set($0.obstacles.map(\.rule)) }.allObstacles()
+    }
+
+    /// The node of each obstacle.
+    func blocks(_ nodes: [String]) -> PlanCase {
+        has("blocked", nodes) { $0.obstacles.compactMap(\.node) }.allObstacles()
+    }
+
+    /// Of each finding that was named last.
+    func each(_ what: String = "condition", _ condition: @escaping @Sendable (Finding) -> Bool) -> PlanCase {
+        then { $0.expect("each finding: \(what)", $0.findings.allSatisfy(condition), true) }
+    }
+
+    func of(_ rule: Finding.Rule) -> PlanCase { each(rule.rawValue) { $0.rule == rule } }
+    func on(_ node: String) -> PlanCase { each(node) { $0.node == node } }
+    func being(_ severity: Finding.Severity) -> PlanCase { each("\(severity)") { $0.severity == severity } }
+    func waivable(as subject: String?) -> PlanCase { each("subject") { $0.subject == subject } }
+
+    /// - Parameter isSo: false for words that must not fit.
+    func saying(_ pattern: String, _ isSo: Bool = true) -> PlanCase {
+        each(pattern) { $0.message.isLike(pattern) == isSo }
+    }
+    func advising(_ pattern: String, _ isSo: Bool = true) -> PlanCase {
+        each(pattern) { $0.fix.isLike(pattern) == isSo }
+    }
+}
+
+extension Finding {
+    fileprivate func says(_ words: String, _ advice: String) -> Bool { message.isLike(words) && fix.isLike(advice) }
+}
+
+// MARK: - What the verifier finds by itself
+
+extension PlanCase {
+    func forged(_ change: @escaping @Sendable (inout Plan) -> Void) -> PlanCase { then { change(&$0.forgery.plan) } }
+
+    /// One wave in place of those that were planned.
+    ///
+    /// - Parameter places: by `NAMESPACE/NAME` of a pod, where it goes.
+    func forced(_ nodes: [String], _ places: [String: String] = [:], rounds: Int = 1) -> PlanCase {
+        then { outcome in
+            let cluster = try outcome.situation.cluster()
+            let moves = try places.sorted { $0.key < $1.key }.map { id, place in
+                let pod = try #require(cluster.pod(PodID(namespace: id.qualifier, name: id.name)))
+                return PlannedMove(pod: pod.id, from: pod.node ?? "", to: place)
+            }
+            outcome.forgery.plan.waves = [Wave(number: 1, rounds: rounds, nodes: nodes, moves: moves)]
+        }
+    }
+
+    /// These nodes in one wave, with their moves as they were planned.
+    func joined(_ nodes: [String]) -> PlanCase {
+        forged { plan in
+            plan.waves = [
+                Wave(number: 1, rounds: 1, nodes: nodes, moves: plan.moves.filter { nodes.contains($0.from) })
+            ]
+        }
+    }
+
+    /// All pods of the first wave go there.
+    func redirected(to node: String) -> PlanCase {
+        forged { plan in
+            for place in plan.waves.first?.moves.indices ?? 0..<0 { plan.waves[0].moves[place].to = node }
+        }
+    }
+
+    func unwaived() -> PlanCase { forged { $0.policy.waivers = [] } }
+    func shown(on situation: TestCluster) -> PlanCase { then { $0.forgery.situation = situation } }
+
+    /// Of all that the verifier holds against the plan as it is by now.
+    func claims(_ condition: @escaping @Sendable ([PlanViolation]) -> Bool) -> PlanCase {
+        then { outcome in
+            let claims = try outcome.forgery.situation.claims(against: outcome.forgery.plan)
+            outcome.expect("condition of the claims \(claims)", condition(claims), true)
+        }
+    }
+
+    func isRefused(_ isSo: Bool = true) -> PlanCase { claims { $0.isEmpty != isSo } }
+    func isRefused(_ isSo: Bool = true, for claim: PlanViolation) -> PlanCase { claims { $0.contains(claim) == isSo } }
+
+    func isRefused(_ isSo: Bool = true, where isReason: @escaping @Sendable (PlanViolation) -> Bool) -> PlanCase {
+        claims { $0.contains(where: isReason) == isSo }
+    }
+
+    func isRefused(at node: String, _ fault: PlanViolation.DestinationNodeViolation) -> PlanCase {
+        isRefused(where: { if case .target(_, node, fault, _) = $0 { true } else { false } })
+    }
+
+    func isRefused(onlySaying pattern: String) -> PlanCase { claims { $0.map { "\($0)".isLike(pattern) } == [true] } }
+}
+
+extension PlanViolation {
+    var isOfBudget: Bool { if case .budget = self { true } else { false } }
+    var isOfRoom: Bool { if case .room = self { true } else { false } }
+    var isUnproven: Bool { if case .move(_, .unproven, _) = self { true } else { false } }
+    var moveFault: MoveViolation? { if case .move(_, let fault, _) = self { fault } else { nil } }
+}

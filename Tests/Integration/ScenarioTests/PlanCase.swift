@@ -1,0 +1,103 @@
+import ClusterModel
+import Planning
+import Testing
+
+/// A sentence of behaviour, and the scenes that show it.
+///
+/// `given` begins a scene. After it comes what is asked for, if that is not the service of all nodes by the default policy, and
+/// then what must come of it. Each plan has to pass the verifier, too.
+struct PlanCase: Sendable, CustomTestStringConvertible {
+    struct PlanInput {
+        var campaign = PlanRequest(purpose: .service)
+        var policy = MaintenancePolicy()
+        let now: Instant
+    }
+
+    /// A plan while it is looked at.
+    struct PlanCheckState {
+        let situation: TestCluster
+        let plan: Plan
+        /// Those that were named last; the words that follow are about each of them.
+        var findings: [Finding] = []
+        /// The plan as somebody has changed it, and the cluster on which it is shown to the verifier.
+        var forgery: (plan: Plan, situation: TestCluster)
+        var faults: [String] = []
+    }
+
+    private struct CaseScenario: Sendable {
+        let situations: [TestCluster]
+        let sourceLocation: SourceLocation
+        var wishes: [@Sendable (inout PlanInput) throws -> Void] = []
+        var steps: [@Sendable (inout PlanCheckState) throws -> Void] = []
+    }
+
+    let testDescription: String
+    private var scenes: [CaseScenario] = []
+
+    init(_ sentence: String) { testDescription = sentence }
+
+    /// - Parameter situations: the same must come of each.
+    func given(_ situations: TestCluster..., sourceLocation: SourceLocation = #_sourceLocation) -> PlanCase {
+        var example = self
+        example.scenes.append(CaseScenario(situations: situations, sourceLocation: sourceLocation))
+        return example
+    }
+
+    func asking(_ wish: @escaping @Sendable (inout PlanInput) throws -> Void) -> PlanCase {
+        var example = self
+        example.scenes[scenes.count - 1].wishes.append(wish)
+        return example
+    }
+
+    func then(_ step: @escaping @Sendable (inout PlanCheckState) throws -> Void) -> PlanCase {
+        var example = self
+        example.scenes[scenes.count - 1].steps.append(step)
+        return example
+    }
+
+    func check() throws {
+        for scene in scenes {
+            for (number, situation) in zip(1..., scene.situations) {
+                var request = PlanInput(now: situation.now)
+                for wish in scene.wishes { try wish(&request) }
+                let plan = try situation.plan(request.campaign, request.policy)
+                var outcome = PlanCheckState(situation: situation, plan: plan, forgery: (plan, situation))
+                outcome.expect("claims", try situation.claims(against: plan), [])
+                for step in scene.steps { try step(&outcome) }
+                if outcome.faults.isEmpty { continue }
+                let waves = plan.waves.map { "wave of \($0.nodes): \($0.moves.map { "\($0.pod) to \($0.to)" })" }
+                let findings = plan.findings.map { "\($0.severity) \($0.rule.rawValue): \($0.message) [\($0.fix)]" }
+                let lines = ["situation \(number): \(outcome.faults.joined(separator: "; "))"] + waves + findings
+                Issue.record("\(lines.joined(separator: "\n"))", sourceLocation: scene.sourceLocation)
+            }
+        }
+    }
+}
+
+/// Lists cases one below the other, with loops and local constants between them.
+@resultBuilder enum PlanCases {
+    static func buildExpression(_ example: PlanCase) -> [PlanCase] { [example] }
+    static func buildBlock(_ parts: [PlanCase]...) -> [PlanCase] { buildArray(parts) }
+    static func buildArray(_ parts: [[PlanCase]]) -> [PlanCase] { Array(parts.joined()) }
+    static func of(_ parts: [PlanCase]...) -> [PlanCase] { buildArray(parts) }
+}
+
+extension PlanCase.PlanCheckState {
+    mutating func expect<Value: Equatable>(_ what: String, _ found: Value, _ wanted: Value) {
+        if found != wanted { faults.append("\(what): \(found), and not \(wanted)") }
+    }
+}
+
+extension String {
+    /// - Parameter pattern: the whole text, in which `…` stands for anything.
+    func isLike(_ pattern: String) -> Bool {
+        let parts = pattern.split(separator: "…", omittingEmptySubsequences: false)
+        guard parts.count > 1, hasPrefix(parts[0]) else { return self == pattern }
+        var rest = dropFirst(parts[0].count)
+        for part in parts.dropFirst().dropLast() {
+            guard let range = rest.firstRange(of: part) else { return false }
+            rest = rest[range.upperBound...]
+        }
+        return rest.hasSuffix(parts[parts.count - 1])
+    }
+}

@@ -1,0 +1,168 @@
+import ClusterModel
+import KubernetesReleases
+import Planning
+import Simulation
+import Testing
+
+/// Each row of the table of releases, on a cluster that has what it is about.
+struct ReleaseChangeTableTests {
+    /// Of some kinds nobody writes objects but controllers, which are upgraded with the cluster.
+    private static let written = ["EndpointSlice", "Event", "Lease", "ReplicaSet"]
+    private static let facts = ReleaseTable.kubernetes.facts.filter { fact in
+        !written.contains { fact.name.hasSuffix("/\($0)") }
+    }
+
+    @Test(arguments: Array(stride(from: 0, to: facts.count, by: 40)))
+    func `an upgrade names what a release takes away`(first: Int) throws {
+        for fact in Self.facts.dropFirst(first).prefix(40) {
+            guard let situation = fact.situation else { continue }
+            let plan =
+                try situation
+                .plan(PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: fact.minor, patch: 1))))
+            let found = plan.findings.filter { $0.fact == ReleaseChangeID(fact) }
+            #expect(!found.isEmpty, "\(fact.minor) \(fact.component ?? "any") \(fact.name)")
+            guard fact.weight == .stops, let finding = found.first else { continue }
+            #expect(finding.severity == .obstacle || fact.cleaner != nil || fact.when?.cgroups != nil, "\(fact.name)")
+        }
+    }
+
+    @Test func `only what no API shows has no condition that could be met`() {
+        let rest = ReleaseTable.kubernetes.facts.filter { $0.situation == nil }
+        #expect(rest.allSatisfy { $0.kind == .etcd || $0.kind == .note || $0.when != nil }, "\(rest.map(\.name))")
+        #expect(rest.count < 30)
+    }
+}
+
+extension ReleaseChange {
+    /// A cluster one minor older that has what the fact is about; nil where only a machine tells it, or nobody does.
+    fileprivate var situation: TestCluster? {
+        if kind == .gate, when == nil { return plane(["--feature-gates=Other=true,\(name)=\(set ?? "true")"]) }
+        if kind == .volume { return plane().volume("disk", [name: ["volumeID": "v"]], mode: nil) }
+        if kind == .api {
+            return plane().object(name.name, "shop/old", api: String(name.dropLast(name.name.count + 1)))
+        }
+        if let situation = when.flatMap(meeting) { return situation }
+        if name.hasPrefix("--") { return plane([example]) }
+        return kind == .configuration ? configured("apiVersion: \(name)") : nil
+    }
+
+    /// An argument with a value that the fact means.
+    private var example: String {
+        if name.contains("="), when == nil { return name }
+        let argument = when?.argument ?? String(name.prefix { $0 != "=" })
+        if let folder = when?.under { return "--client-ca-file=\(folder)corp/ca.crt" }
+        return "\(argument)=\(when?.values?.first ?? (when?.except == nil ? "x" : "aws"))"
+    }
+
+    private func meeting(_ when: Condition) -> TestCluster? {
+        if let runtime = when.runtime {
+            let version = when.before == "1.7.2" ? "1.6.9" : when.before == "2" ? "1.7.24" : "1.5.9"
+            return plane(info: ["containerRuntimeVersion": "\(runtime)://\(version)"])
+        }
+        if when.kernel != nil {
+            let words = when.argument.map { ["\($0)=\(when.values?.first ?? "")"] } ?? []
+            return plane(words, info: ["kernelVersion": "4.18.0-553.el8_10.x86_64"])
+        }
+        if when.cgroups != nil { return plane(info: ["osImage": "Rocky Linux 8.10 (Green Obsidian)"]) }
+        if when.fixedIn != nil { return server(suffix: "+k3s1") }
+        if when.addOn != nil {
+            let container: FakeAPIJSONValue = [
+                "name": "controller", "image": "rancher/nginx-ingress-controller:v1.14.5",
+            ]
+            let spec: FakeAPIJSONValue = ["template": ["spec": ["containers": [container]]]]
+            return server(suffix: "+rke2r1").object("DaemonSet", "kube-system/ingress", ["spec": spec])
+        }
+        if when.member != nil { return plane(etcd: "3.5.21-0") }
+        if when.servers != nil { return plane(on: ["cp-1", "cp-2"]) }
+        if let habit = when.pods { return plane().pod(with: habit) }
+        if let objects = when.objects { return plane().object(called: objects) }
+        if when.from != nil || when.argument == "subuid" { return nil }
+        if let argument = when.argument, !argument.hasPrefix("--") {
+            let value = when.values?.first ?? (when.before == nil ? "x" : "3.5.21-0")
+            let lines = argument.split(separator: ".").enumerated()
+                .map { "\(String(repeating: "  ", count: $0.offset))\($0.element):" }
+            return configured("\(lines.joined(separator: "\n")) \(value)")
+        }
+        return plane(when.always == true ? [] : [example])
+    }
+
+    /// A server of k3s or RKE2 that has a member of etcd.
+    private func server(suffix: String) -> TestCluster {
+        let labels = TestLabels.controlPlane.merging(["node-role.kubernetes.io/etcd": "true"]) { $1 }
+        let status: FakeAPIJSONValue = ["nodeInfo": ["kubeletVersion": .string("v1.\(minor - 1).4\(suffix)")]]
+        return TestCluster().nodes(["cp-1"], labels: labels, status: status)
+    }
+
+    /// Control-plane nodes of kubeadm with their programs.
+    ///
+    /// - Parameter words: arguments of the program that the fact is about.
+    private func plane(
+        _ words: [String] = [],
+        info: FakeAPIJSONValue = [:],
+        etcd: String = "3.6.9-0",
+        on nodes: [String] = ["cp-1"]
+    ) -> TestCluster {
+        let own = when?.components?.first ?? (component == "kubeadm" ? nil : component) ?? "kube-apiserver"
+        let version = "v1.\(minor - 1).9"
+        var annotations = ["kubeadm.alpha.kubernetes.io/cri-socket": "unix:///run/containerd/containerd.sock"]
+        if own == "kubelet" || own == "rke2" || component == "kubeadm" {
+            // k3s and RKE2 write on the node how they were started.
+            annotations["rke2.io/node-args"] =
+                SpecBuilder.list(own == "rke2" ? words : words.map { "--kubelet-arg=\($0.dropFirst(2))" }).text
+        }
+        let status = SpecBuilder.offering("example.com/gpu").and([
+            "nodeInfo": info.and(["kubeletVersion": .string(version)])
+        ])
+        let programs = [
+            "kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd", "cloud-controller-manager",
+            "kube-proxy",
+        ]
+        return TestCluster().nodes(nodes, labels: TestLabels.controlPlane, annotations: annotations, status: status)
+            .each(nodes) { situation, node in
+                situation.each(programs) {
+                    $0.program($1, $1 == "etcd" ? etcd : version, $1 == own ? words : [], on: node)
+                }
+            }
+    }
+
+    /// With a ConfigMap that holds a configuration file of the component.
+    private func configured(_ text: String) -> TestCluster {
+        let kinds = [
+            "kubelet": "KubeletConfiguration", "kube-scheduler": "KubeSchedulerConfiguration",
+            "kubeadm": "ClusterConfiguration", "kube-proxy": "KubeProxyConfiguration",
+        ]
+        let version = text.hasPrefix("apiVersion") ? "" : "apiVersion: v1\n"
+        let data = "\(version)kind: \(kinds[component ?? ""] ?? "EncryptionConfiguration")\n\(text)\n"
+        return plane().object("ConfigMap", "kube-system/settings", ["data": ["config.yaml": .string(data)]])
+    }
+}
+
+extension TestCluster {
+    fileprivate func object(called words: String) -> TestCluster {
+        if words == "an address with leading zeros" {
+            let spec: FakeAPIJSONValue = ["egress": [["to": [["ipBlock": ["cidr": "010.0.0.0/8"]]]]]]
+            return object("NetworkPolicy", "shop/web", api: "networking.k8s.io/v1", ["spec": spec])
+        }
+        let parts = words.split(separator: " ").map(String.init)
+        let versions = ["PodSecurityPolicy": "policy/v1beta1", "PodSchedulingContext": "resource.k8s.io/v1alpha3"]
+        return object(parts.last ?? "", "old", api: parts.count > 1 ? parts[0] : versions[words] ?? "")
+    }
+
+    fileprivate func pod(with habit: DeprecatedPodUsage) -> TestCluster {
+        let master = "node-role.kubernetes.io/master"
+        let seccomp: FakeAPIJSONValue = ["seccomp.security.alpha.kubernetes.io/pod": "runtime/default"]
+        switch habit {
+        case .selectsMaster: return pod("shop/a", on: "cp-1", spec: ["nodeSelector": [master: ""]])
+        case .toleratesOnlyMaster:
+            let toleration: FakeAPIJSONValue = ["key": .string(master), "operator": "Exists", "effect": "NoSchedule"]
+            return pod("shop/a", on: "cp-1", spec: ["tolerations": [toleration]])
+        case .hasSeccompAnnotations:
+            let template: FakeAPIJSONValue = ["metadata": ["annotations": seccomp], "spec": ["containers": []]]
+            return object("Deployment", "shop/web", ["spec": ["replicas": "1", "template": template]])
+        case .isStaticWithSeccompAnnotations, .isStaticWithReferences:
+            return pod("infra/agent-cp-1", on: "cp-1", of: "Node/cp-1", app: "agent", annotations: TestLabels.mirror)
+                .with("agent-cp-1", "metadata.annotations", adding: habit == .isStaticWithReferences ? [:] : seccomp)
+                .with("agent-cp-1", "spec.volumes", [["name": "c", "configMap": ["name": "settings"]]])
+        }
+    }
+}

@@ -1,0 +1,229 @@
+import ClusterModel
+import Planning
+import Simulation
+import Testing
+
+struct ReplacementPodAndNodeTests {
+    @Test(arguments: PlanCases.of(PodTemplateCases.cases, StatefulSetRevisionCases.cases))
+    func `what must fit elsewhere is what the controller makes`(_ example: PlanCase) throws { try example.check() }
+
+    @Test(arguments: ReplacementNodeCases.cases)
+    func `a machine that takes a node's place has only some of it`(_ example: PlanCase) throws { try example.check() }
+}
+
+private enum PodTemplateCases {
+    /// Two machines of 4 cores, and on one of 8 a pod that asks for `cpu` now and whose template asks for `template`.
+    static func cache(
+        _ kind: String = "ReplicaSet",
+        cpu: String = "1",
+        template: String,
+        version: String = "v1.35.4"
+    ) -> TestCluster {
+        TestCluster().nodes(["w-1"], version: version, cpu: "8").nodes(["w-2", "w-3"], version: version)
+            .controller(kind, "shop/cache", cpu: template).pod("shop/cache-0", on: "w-1", of: kind, cpu: cpu)
+    }
+
+    @PlanCases static var cases: [PlanCase] {
+        for kind in ["ReplicaSet", "StatefulSet", "Job", "ReplicationController"] {
+            PlanCase("a pod that was resized in place comes back as its template says: \(kind)")
+                .given(cache(kind, template: "6")).canLeave(false).obstacle().of(.noRoom).saying("…6 cores…")
+                .forced(["w-1"], ["shop/cache-0": "w-2"])
+                .isRefused(onlySaying: "wave 1: node w-2 has 4000 cpu free, the pods moved there request 6000")
+                .given(cache(kind, cpu: "6", template: "1")).leaving("w-1").moves(to: ["w-2"])
+        }
+        let scaled = cache("StatefulSet", template: "1")
+            .object("VerticalPodAutoscaler", "shop/cache", api: "autoscaling.k8s.io/v1")
+            .with("cache", "spec.targetRef", ["kind": "StatefulSet", "name": "cache"])
+            .with("cache", "status.recommendation.containerRecommendations", [["target": ["cpu": "6"]]])
+        PlanCase("an autoscaler's recommendation counts for the next pod, unless it changes none")
+            .given(scaled.with("cache", "spec.updatePolicy.updateMode", "Initial")).canLeave(false)
+            .given(scaled.with("cache", "spec.updatePolicy.updateMode", "Off")).canLeave()
+        let flaky = TestCluster(workers: 2).with("w-2", "spec.taints", [["key": "flaky", "effect": "NoExecute"]])
+        let toleration: FakeAPIJSONValue = ["key": "flaky", "operator": "Exists", "effect": "NoExecute"]
+        PlanCase("a node from which a pod is evicted after some seconds is no place for it")
+            .given(flaky.pod("shop/web-1", on: "w-1", spec: ["tolerations": [toleration]])).canLeave()
+            .given(
+                flaky.pod("shop/web-1", on: "w-1", spec: ["tolerations": [toleration.and(["tolerationSeconds": "60"])]])
+            )
+            .canLeave(false)
+        // Generation 1: nobody has changed the spec since it was admitted.
+        let update: FakeAPIJSONValue = "Pod resources updated by cache: container 0: cpu request"
+        PlanCase("what admission gave a pod it gives its successor too")
+            .given(cache(template: "6").with("cache-0", "metadata.generation", 1)).canLeave()
+            .given(cache(template: "6").with("cache-0", "metadata.annotations.vpaUpdates", update)).canLeave()
+        PlanCase("before pods could be resized, their requests are what admission made of them")
+            .given(cache(template: "6", version: "v1.28.3")).canLeave()
+        let meshed: FakeAPIJSONValue = [SpecBuilder.container(cpu: "1"), SpecBuilder.container("proxy", cpu: "2")]
+        PlanCase("a container that was injected is injected again")
+            .given(cache(template: "3").with("cache-0", "spec.containers", meshed)).leaving("w-1").obstacle()
+            .saying("…5 cores…")
+        // While it holds 7 of 8 cores, nobody else fits beside it.
+        let resizing = cache(template: "1").with(
+            "cache-0",
+            "status.containerStatuses",
+            [SpecBuilder.container(cpu: "7")]
+        )
+        PlanCase("a resize under way takes the larger amount now and the template's later")
+            .given(resizing).canLeave()
+            .given(resizing.pod("shop/other", on: "w-2", cpu: "2", spec: SpecBuilder.pinned(to: "w-1")))
+            .leaving("w-2").obstacles([.noRoom])
+        let gated = cache(template: "1")
+            .with("cache", "spec.template.spec.schedulingGates", [["name": "example.com/quota"]])
+        PlanCase("a pod of a gated template stays Pending, unless somebody answers for the gate")
+            .given(gated).obstacles([.schedulingGate]).takes(["w-2", "w-3"])
+            .given(gated).waiving(.schedulingGate, ["example.com/quota"]).takes(count: 3)
+    }
+}
+
+/// A StatefulSet has pods of two revisions at a time.
+private enum StatefulSetRevisionCases {
+    /// A pod of revision `old` with 1 core; the newest revision asks for 6, which only `w-1` has.
+    ///
+    /// - Parameter newest: members of the spec in its template.
+    static func vault(
+        _ newest: FakeAPIJSONValue = [:],
+        strategy: FakeAPIJSONValue = ["type": "OnDelete"]
+    ) -> TestCluster {
+        TestCluster().nodes(["w-1"], cpu: "8").nodes(["w-2"])
+            .controller("StatefulSet", "shop/vault", cpu: "6", template: newest)
+            .with("vault", "spec.updateStrategy", strategy)
+            .with("vault", "status", ["currentRevision": "old", "updateRevision": "new"])
+            .pod("shop/vault-0", on: "w-1", of: "StatefulSet", cpu: "1", labels: ["controller-revision-hash": "old"])
+    }
+
+    static func partition(_ number: FakeAPIJSONValue) -> FakeAPIJSONValue {
+        ["type": "RollingUpdate", "rollingUpdate": ["partition": number]]
+    }
+
+    /// With pods of the newest revision, which asks for no more than the old one; whether each of them is Ready.
+    static func update(_ others: [Bool]) -> TestCluster {
+        let labels = ["controller-revision-hash": "new"]
+        return vault(["containers": [SpecBuilder.container(cpu: "1")]])
+            .with("vault", "spec.replicas", FakeAPIJSONValue(1 + others.count))
+            .each(zip(1..., others)) {
+                $0.pod("shop/vault-\($1.0)", on: "w-2", of: "StatefulSet", ready: $1.1, labels: labels)
+            }
+    }
+
+    static func asking(for device: String) -> FakeAPIJSONValue {
+        SpecBuilder.main(["resources": ["requests": ["cpu": "1", device: "1"]]])
+    }
+
+    @PlanCases static var cases: [PlanCase] {
+        PlanCase("a pod of an earlier revision comes back by the newest one")
+            .given(vault(), vault(strategy: ["type": "RollingUpdate"]), vault(strategy: partition(0)))
+            .leaving("w-1").obstacle().saying("…6 cores…")
+        PlanCase("below the partition it comes back by the current one").given(vault(strategy: partition(1))).canLeave()
+        let ahead = vault(strategy: partition(1)).with("vault-0", "metadata.labels.controller-revision-hash", "new")
+        PlanCase("a pod of the newest revision below the partition goes back to the current one")
+            .given(ahead.oldRevision(cpu: "2")).canLeave().given(ahead.oldRevision(cpu: "5")).canLeave(false)
+        let old: FakeAPIJSONValue = [
+            "containers": [SpecBuilder.container(cpu: "1"), SpecBuilder.container("agent", cpu: "3")]
+        ]
+        let dropped = vault(["containers": [SpecBuilder.container(cpu: "2")]]).with("vault-0", "spec", adding: old)
+        PlanCase("a container that the newest revision has dropped goes, an injected one stays")
+            .given(dropped.oldRevision(old)).canLeave().given(dropped).canLeave(false)
+        PlanCase("a drain that is an update too is told of")
+            .given(update([]), update([true, false])).only("w-1").defaultBudget(.count(2)).takes(["w-1"])
+            .warns(.newRevision)
+            .given(update([]), update([true, false])).only("w-2").defaultBudget(.count(2)).never(.newRevision)
+        PlanCase("no pod leaves for a revision that does not start")
+            .given(update([false])).only("w-1").defaultBudget(.count(2)).obstacles([.evictionForbidden])
+            .advising("wait until shop/vault-1 is Ready; …")
+            .forced(["w-1"], ["shop/vault-0": "w-2"]).isRefused(where: \.isUnproven)
+        let modest = SpecBuilder.main([:])
+        PlanCase("a limit for the whole pod in the newest revision is what its pods request")
+            .given(vault(modest.and(["resources": ["limits": ["cpu": "6"]]]))).canLeave(false)
+            .given(vault(modest.and(["resources": ["limits": ["cpu": "2"]]]))).canLeave()
+        let limited = vault(["containers": [["name": "main"], ["name": "agent"]]]).oldRevision(cpu: "0")
+        PlanCase("a limit range gives a new container what it has given to others")
+            .given(limited.with("vault-0", "spec.containers", [SpecBuilder.container(cpu: "3")]))
+            .leaving("w-1").obstacle().saying("…6 cores…")
+        let tolerant: FakeAPIJSONValue = ["tolerations": [["key": "team", "operator": "Exists"]]]
+        let tainted = vault(modest).with("vault-0", "spec", adding: tolerant)
+            .with("w-2", "spec.taints", [["key": "team", "value": "a", "effect": "NoSchedule"]])
+        PlanCase("a toleration that admission adds comes with every revision, one of the old template does not")
+            .given(tainted.oldRevision()).canLeave().given(tainted.oldRevision(tolerant)).canLeave(false)
+        let (gpu, fpga) = ("example.com/gpu", "example.com/fpga")
+        let devices = vault(asking(for: fpga)).oldRevision(asking(for: gpu))
+            .with("w-2", "status", adding: SpecBuilder.offering(fpga)).with("vault-0", "spec", adding: asking(for: gpu))
+            .with("vault-0", "spec.tolerations", [["key": .string(gpu), "operator": "Exists", "effect": "NoSchedule"]])
+        PlanCase("where admission lets pods tolerate the taints of their devices, it goes by the newest revision")
+            .given(devices.with("w-2", "spec.taints", [["key": .string(fpga), "effect": "NoSchedule"]])).canLeave()
+            .given(devices.with("w-2", "spec.taints", [["key": .string(gpu), "effect": "NoSchedule"]])).canLeave(false)
+        PlanCase("the selector of the newest revision counts")
+            .given(vault(["containers": [], "nodeSelector": ["disk": "fast"]])).leaving("w-1").obstacles([.pinnedPod])
+
+        // The API server writes these keys into the selectors of pods, but not into those of templates.
+        let tenants: FakeAPIJSONValue = ["matchExpressions": [["key": "tenant", "operator": "Exists"]]]
+        for (keys, harmless, harmful) in [("matchLabelKeys", "b", "a"), ("mismatchLabelKeys", "a", "b")] {
+            let term: FakeAPIJSONValue = [
+                "labelSelector": tenants, keys: ["tenant"], "topologyKey": .string(TestLabels.host),
+            ]
+            let apart = vault(modest.and(["affinity": ["podAntiAffinity": [SpecBuilder.required: [term]]]]))
+                .with("vault-0", "metadata.labels.tenant", "a")
+            PlanCase("a rule of the newest revision looks at the labels of its pod: \(keys)")
+                .given(apart.pod("shop/x", on: "w-2", labels: ["tenant": harmless])).canLeave()
+                .given(apart.pod("shop/x", on: "w-2", labels: ["tenant": harmful])).canLeave(false)
+        }
+    }
+}
+
+extension TestCluster {
+    /// What the StatefulSet `vault` keeps of its revision `old`.
+    fileprivate func oldRevision(cpu: String = "1", _ spec: FakeAPIJSONValue = [:]) -> TestCluster {
+        object("ControllerRevision", "shop/old", metadata: SpecBuilder.owned(by: "StatefulSet/vault"), ["revision": 1])
+            .with("old", "data.spec.template", SpecBuilder.template(app: "vault", cpu: cpu, spec))
+    }
+}
+
+private enum ReplacementNodeCases {
+    static let rack = "example.com/rack"
+    static let pool: FakeAPIJSONValue = ["nodeSelector": ["pool": "db"]]
+
+    /// A database on the first node, and a new machine in another rack.
+    static let racks = TestCluster().nodes(["w-1"], labels: [rack: "a", "pool": "a"])
+        .nodes(["w-2"], labels: [rack: "b", "pool": "b"]).volume("disk-1").claim("shop/data", to: "disk-1")
+        .pod("shop/db-0", on: "w-1", of: "StatefulSet", spec: SpecBuilder.mounting("data"))
+
+    /// An agent for each database node, and a database that leaves little room beside it.
+    ///
+    /// - Parameter places: nodes that have the agent already.
+    static func agents(on places: [String], cpu: String) -> TestCluster {
+        TestCluster().nodes(["w-1"], labels: ["pool": "db"]).nodes(["w-2"])
+            .pod("shop/db-0", on: "w-1", of: "StatefulSet", cpu: cpu, spec: pool)
+            .each(places) {
+                let here = SpecBuilder.nodeAffinity([
+                    "matchFields": [SpecBuilder.requirement("metadata.name", in: [$1])]
+                ])
+                return $0.pod("shop/agent-\($1)", on: $1, of: "DaemonSet/agent", cpu: "1500m", spec: pool.and(here))
+            }
+    }
+
+    @PlanCases static var cases: [PlanCase] {
+        // The driver, the volume or a class may know from where a volume can be reached.
+        let byDriver = racks.driver("disk.example", on: twoWorkers, ["topologyKeys": [.string(rack)]])
+        let free = racks.driver("disk.example", on: twoWorkers, ["topologyKeys": []])
+        let byVolume = free.with("disk-1", "spec", adding: SpecBuilder.reached(from: ["a"], by: rack))
+        let topologies: FakeAPIJSONValue = [["matchLabelExpressions": [SpecBuilder.requirement(rack, in: ["a"])]]]
+        PlanCase("a label by which volumes are found stays with its machine")
+            .given(byDriver, byVolume, free.object("StorageClass", "fast", ["allowedTopologies": topologies]))
+            .inCluster { cluster in cluster.node("w-1").map { cluster.inheritance(of: $0).labels } == ["pool": "a"] }
+        PlanCase("a volume does not follow its pod to a machine that cannot reach it")
+            .given(byVolume).leaving("w-1", for: "w-2").obstacles([.volume])
+            .given(free).leaving("w-1", for: "w-2").takes(["w-1"]).shown(on: byVolume).isRefused()
+        let crowded = agents(on: ["w-1"], cpu: "3")
+        PlanCase("a DaemonSet that follows the labels takes its room on the new machine")
+            .given(crowded).leaving("w-1", for: "w-2").obstacles([.noRoom])
+            .given(agents(on: [], cpu: "3")).leaving("w-1", for: "w-2").takes(["w-1"]).shown(on: crowded).isRefused()
+        PlanCase("it takes it once, whether it runs there already or not")
+            .given(agents(on: ["w-1"], cpu: "2"), agents(on: twoWorkers, cpu: "2")).leaving("w-1", for: "w-2").moves(
+                to: ["w-2"])
+        let model = ["karpenter.k8s.aws/instance-gpu-name": "a10g"]
+        let special = TestCluster().nodes(["w-1"], labels: model).nodes(["w-2"])
+        PlanCase("a pod that asks for what a machine is needs another such machine, and not a label")
+            .given(special.pod("ml/infer-1", on: "w-1", spec: ["nodeSelector": FakeAPIJSONValue(model)]))
+            .leaving("w-1", for: "w-2")
+            .obstacle().of(.pinnedPod).advising("add another node with karpenter.k8s.aws/instance-gpu-name=a10g")
+    }
+}

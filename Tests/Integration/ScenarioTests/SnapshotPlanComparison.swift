@@ -1,0 +1,65 @@
+import BackendAPI
+import ClusterModel
+import Foundation
+import Planning
+import Testing
+
+@testable import Kubernetes
+
+/// Holds a snapshot to the plan of the cluster that it was taken of: it must give the same one, also without the names.
+func expectSamePlan(
+    from snapshot: any PortableSnapshot,
+    as plan: Plan,
+    sourceLocation: SourceLocation = #_sourceLocation
+) throws {
+    let expected = try ComparablePlanText(plan).lines
+    let again = TestCluster.plan(plan.campaign, plan.policy, on: try read(snapshot), at: plan.createdAt)
+    #expect(try ComparablePlanText(again).lines == expected, sourceLocation: sourceLocation)
+    // Waivers and pools name what has another name there.
+    guard plan.policy.waivers.isEmpty, plan.policy.pools.isEmpty else { return }
+    let (anonymous, names) = try snapshot.anonymous()
+    let aliases = Dictionary(uniqueKeysWithValues: names.map { ($0.name, $0.alias) })
+    let other = TestCluster.plan(
+        plan.campaign.renamed(aliases),
+        plan.policy,
+        on: try read(anonymous),
+        at: plan.createdAt
+    )
+    let back = Dictionary(uniqueKeysWithValues: names.map { ($0.alias, $0.name) })
+    #expect(try ComparablePlanText(other, back).lines == expected, sourceLocation: sourceLocation)
+}
+
+private func read(_ snapshot: any PortableSnapshot) throws -> Cluster {
+    var collector = ObjectCollector()
+    try snapshot.file().withUnsafeBytes { try SnapshotReader.read($0, "taken", into: &collector) }
+    return (consume collector).cluster()
+}
+
+extension PlanRequest {
+    fileprivate func renamed(_ aliases: [String: String]) -> PlanRequest {
+        func alias(_ name: String) -> String { aliases[name] ?? name }
+        var campaign = self
+        campaign.nodeNames = nodeNames?.map(alias)
+        if case .replace(let node, let other) = purpose {
+            campaign.purpose = .replace(node: alias(node), with: other.map(alias))
+        }
+        return campaign
+    }
+}
+
+/// A plan's file, line by line, so that a difference can be seen.
+private struct ComparablePlanText {
+    var lines: [String]
+
+    /// - Parameter words: what to write in place of which words.
+    init(_ plan: Plan, _ words: [String: String] = [:]) throws {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.withoutEscapingSlashes]
+        let text = String(decoding: try encoder.encode(PlanFile(plan)), as: UTF8.self)
+        let renamed = text.replacing(#/[a-z]+[0-9]+/#) { words[String($0.output)] ?? String($0.output) }
+        let json = try JSONSerialization.jsonObject(with: Data(renamed.utf8))
+        let options: JSONSerialization.WritingOptions = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
+        lines = String(decoding: try JSONSerialization.data(withJSONObject: json, options: options), as: UTF8.self)
+            .split(separator: "\n").map(String.init)
+    }
+}

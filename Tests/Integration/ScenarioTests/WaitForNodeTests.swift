@@ -1,0 +1,163 @@
+import Planning
+import Simulation
+import Testing
+
+/// Pods that can stand nowhere else while their node is out.
+struct WaitForNodeTests {
+    @Test(arguments: PlanCases.of(WaitForNodeCases.cases, KafkaBrokerCases.cases))
+    func `a pod waits for its node as far as its budget bears that`(_ example: PlanCase) throws { try example.check() }
+
+    @Test(arguments: BlockedNodeCases.cases)
+    func `the obstacles of a node are only what keeps it`(_ example: PlanCase) throws { try example.check() }
+}
+
+private enum WaitForNodeCases {
+    /// A pod on each of these nodes, on which it has to stand.
+    static func pinned(_ kind: String, on places: [String], nodes: Int) -> TestCluster {
+        TestCluster(workers: nodes).controller(kind, "shop/db", replicas: places.count)
+            .pods("shop/db", on: places, of: kind, pinned: true)
+    }
+
+    /// Two workloads with a big pod on each of two nodes. The pods of the first one may have to stay where they are.
+    static func crowded(pinned: Bool) -> TestCluster {
+        TestCluster(workers: 4).each(["shop/red", "shop/blue"]) {
+            $0.controller("ReplicaSet", $1, replicas: 2, cpu: "3")
+        }
+        .pods("shop/red", on: twoWorkers, cpu: "3", pinned: pinned).pods("shop/blue", on: ["w-3", "w-4"], cpu: "3")
+    }
+
+    @PlanCases static var cases: [PlanCase] {
+        // As CoreDNS has on a cluster that kubeadm made.
+        PlanCase("a cluster of one node is serviced though a workload has two pods there")
+            .given(
+                pinned("ReplicaSet", on: ["w-1", "w-1"], nodes: 1),
+                pinned("StatefulSet", on: ["w-1", "w-1"], nodes: 1)
+            )
+            .takes(["w-1"]).finds { $0.severity == .warning && $0.outage != nil }
+        PlanCase("a node with most members of a database stays, as these may need a majority")
+            .given(pinned("StatefulSet", on: ["w-1", "w-1", "w-2"], nodes: 2)).takes(["w-2"])
+            .obstacles(only: [.pinnedPod]).advising("…PDB with maxUnavailable 2…")
+            .given(pinned("ReplicaSet", on: ["w-1", "w-1", "w-2"], nodes: 2)).takes(inAnyOrder: twoWorkers)
+        // As the operators of PostgreSQL have one for the primary alone.
+        let led = pinned("StatefulSet", on: twoWorkers, nodes: 3).with("db-0", "metadata.labels.role", "primary")
+        PlanCase("two members wait one after another, though a PDB counts only one of them")
+            .given(led.budget("shop/primary", ["minAvailable": 0], selecting: ["role": "primary"])).maxOut(3)
+            .takes(count: 3)
+            .inEachWave { $0.moves.count < 2 }.joined(threeWorkers).isRefused(where: { "\($0)".contains("db-") })
+        PlanCase("a pod waits only while no other one can take its place on the node that is back first")
+            .given(crowded(pinned: true)).maxOut(2).takes(count: 4).waves(count: 4)
+            .joined(["w-1", "w-3"]).claims { $0.map(\.isOfRoom) == [true] }
+            .given(crowded(pinned: false)).maxOut(2).takes(count: 4).waves(count: 2).joined(["w-1", "w-3"])
+            .isRefused(false)
+
+        // More pods than an exhaustive search would try.
+        let busy = TestCluster(workers: 3).workload("shop/web", on: threeWorkers, spec: SpecBuilder.spread("web"))
+            .each(0..<15) { $0.workload("shop/a\($1)", on: [threeWorkers[$1 % 3], threeWorkers[($1 + 1) % 3]]) }
+        PlanCase("a pod that no other node could take without breaking its spread waits, whatever else moves")
+            .given(busy).takes(inAnyOrder: threeWorkers)
+        // Two of its four pods stand on one node; the budget of one pod at a time bears that one of them is away.
+        let four = TestCluster(workers: 3).controller("ReplicaSet", "shop/web", replicas: 4)
+            .pods("shop/web", on: ["w-1", "w-1", "w-2", "w-3"], spec: SpecBuilder.spread("web"))
+        PlanCase("the last pod of a node waits for it where its spread leaves no other place")
+            .given(four).only("w-1").obstacles([]).holds { $0.moves.count { $0.to == "w-1" } == 1 }
+            .tells(.topologySpread).saying("…it waits for w-1…")
+        // The search learns late that `x2-0` may have to wait, and then starts again from where that pod stands now.
+        let tainted = TestCluster(workers: 3)
+            .with("w-2", "spec.taints", [["key": "dedicated", "value": "x", "effect": "NoSchedule"]])
+            .pods("shop/x0", on: ["w-3", "w-3"], cpu: "1500m").pod("shop/x1-0", on: "w-1", cpu: "900m")
+            .pod("shop/x2-0", on: "w-2", cpu: "500m").pod("shop/x2-1", on: "w-1", cpu: "500m")
+        PlanCase("a pod that a new taint would keep out never waits for its node, whatever later waves need")
+            .given(tainted).maxOut(2).holds { !$0.waves.isEmpty }
+    }
+}
+
+/// Five brokers on three nodes, each with a volume of its own: a spread lets one more stand on the emptiest node, and no second.
+private enum KafkaBrokerCases {
+    @PlanCases static var cases: [PlanCase] {
+        let kafka = TestCluster(workers: 3).statefulSet("shop/kafka", replicas: 5)
+            .budget("shop/kafka", ["maxUnavailable": 1])
+            .pods("shop/kafka", on: threeWorkers + twoWorkers, of: "StatefulSet", spec: SpecBuilder.spread("kafka"))
+            .each(0..<5) {
+                $0.with("kafka-\($1)", "spec", adding: SpecBuilder.mounting("data-\($1)"))
+                    .volume("pv-\($1)").claim("shop/data-\($1)", to: "pv-\($1)", mode: "ReadWriteOnce")
+            }
+        PlanCase("of two brokers with volumes one moves, and the last waits for its node")
+            .given(kafka).obstacles([]).takes(inAnyOrder: threeWorkers)
+            .holds { plan in
+                let moves = plan.moves.filter { $0.from == "w-1" }
+                return moves.count == 2 && moves.count { $0.to == "w-1" } == 1
+            }
+        // If the one that waits left first, it would find no place, and its budget would keep the other one there.
+        let places = ["shop/kafka-0": "w-1", "shop/kafka-3": "w-3"]
+        PlanCase("the last broker waits only if it could also have gone first")
+            .given(kafka).only("w-1").takes(["w-1"]).forced(["w-1"], places, rounds: 2).isRefused(false)
+            .given(kafka.with("pv-0", "spec", adding: SpecBuilder.reached(from: twoWorkers))).only("w-1").takes([])
+            .forced(["w-1"], places, rounds: 2).isRefused()
+    }
+}
+
+/// What a plan names as the obstacles of a node whose pods would have to wait for it.
+private enum BlockedNodeCases {
+    /// A pod of 1 core on each of these nodes, of which a PDB lets one go at a time.
+    static func database(
+        on nodes: [String] = threeWorkers,
+        pinned: Bool = false,
+        _ spec: FakeAPIJSONValue = [:]
+    ) -> TestCluster {
+        TestCluster(workers: 3).statefulSet("shop/db", replicas: nodes.count).budget("shop/db", ["maxUnavailable": 1])
+            .pods("shop/db", on: nodes, of: "StatefulSet", cpu: "1", pinned: pinned, spec: spec)
+    }
+
+    /// Two workers, and nodes whose only GPU a workload of one pod uses.
+    static func gpus(_ nodes: [String]) -> TestCluster {
+        TestCluster(workers: 2).nodes(nodes, status: SpecBuilder.offering("nvidia.com/gpu"))
+            .each(nodes) {
+                $0.workload(
+                    "ai/on-\($1)",
+                    on: [$1],
+                    spec: SpecBuilder.main(["resources": ["requests": ["nvidia.com/gpu": "1"]]])
+                )
+            }
+    }
+
+    @PlanCases static var cases: [PlanCase] {
+        let apart = database(SpecBuilder.apart(from: "db"))
+        for (rule, situation) in [(Finding.Rule.pinnedPod, database(pinned: true)), (.podAntiAffinity, apart)] {
+            let cordoned = situation.with("w-1", "spec.unschedulable", true)
+            PlanCase("a cordon is the only obstacle of a node whose pod waits for it without the cordon: \(rule)")
+                .given(situation).takes(count: 3)
+                .given(cordoned).obstacles([.foreignCordon]).takes(inAnyOrder: ["w-2", "w-3"])
+                .given(cordoned).waiving(.foreignCordon, ["w-1"]).obstacles([rule]).waivable(as: nil)
+                .saying("…it cannot wait for w-1, which stays cordoned")
+        }
+        // Another node with a GPU could be freed, or have one more.
+        PlanCase("the only pod of a workload waits for the only node with a GPU")
+            .given(gpus(["gpu-1"])).only("gpu-1").moves(to: ["gpu-1"]).obstacles([]).tells(.noRoom)
+            .saying("…nvidia.com/gpu…")
+            .given(gpus(["gpu-1", "gpu-2"])).only("gpu-1").moves(to: []).obstacles([.noRoom]).saying("…nvidia.com/gpu…")
+
+        // A pod without a controller keeps the node as well.
+        let two = database(on: ["w-1", "w-1", "w-2"], pinned: true)
+        PlanCase("pods that their PDB lets wait only one by one are told of at once, whatever else keeps the node")
+            .given(two).obstacles([.pinnedPod, .pinnedPod]).saying("…shop/db lets 1 go at once, and 2 would be away…")
+            .then { outcome in
+                let all = try two.pod("shop/debug", on: "w-1", of: nil).plan(outcome.plan.campaign).obstacles
+                outcome.expect(
+                    "others",
+                    all.filter { $0.rule != .barePod }.map(\.message),
+                    outcome.findings.map(\.message)
+                )
+                outcome.expect("all", all.count, 3)
+            }
+        let spread = database(on: ["w-1", "w-1", "w-2", "w-3"], SpecBuilder.spread("db"))
+        PlanCase("a pod that can wait as the last of its PDB is no obstacle beside another one")
+            .given(spread).only("w-1").obstacles([])
+            .given(spread.pod("shop/debug", on: "w-1", of: nil)).only("w-1").obstacles([.barePod])
+        let big = apart.with("w-1", "status.allocatable.cpu", "12").controller("ReplicaSet", "shop/big", cpu: "5")
+            .pod("shop/big-x", on: "w-1", cpu: "5")
+        let bigger = big.with("big", "spec.replicas", 2).pod("shop/big-y", on: "w-1", cpu: "5")
+        PlanCase("a pod that can simply wait is no obstacle beside one that has no room")
+            .given(big).obstacles([.noRoom])
+            .given(bigger.budget("shop/big", ["maxUnavailable": 1])).obstacles(only: [.noRoom])
+    }
+}

@@ -1,0 +1,234 @@
+import Availability
+import ClusterModel
+import TestSupport
+import Testing
+
+/// Every figure against a calculation that walks second by second over what each observer last said.
+struct AvailabilityTotalsTests {
+    @Test(arguments: 0..<1000) func `the figures equal those of a count of seconds`(seed: UInt64) {
+        var random = SplitMix(seed: seed)
+        let own = (0...random.below(3)).map { _ in RandomObservations.observer(&random) }
+        let budgets = (0..<random.below(3)).map { _ in RandomObservations.observer(&random) }
+        let maintenance = (0..<random.below(4)).map { _ in RandomObservations.interval(&random) }
+        let start = Int64(random.below(60))
+        let window = start..<(start + 1 + Int64(random.below(60)))
+
+        let tally = AvailabilityTotals(
+            own: .merged(own.map { HealthTimeline($0) }),
+            budgets: budgets.map { HealthTimeline($0) },
+            window: span(window.lowerBound, window.upperBound),
+            maintenance: maintenance.map { span($0.lowerBound, $0.upperBound) }
+        )
+        let count = NaiveAvailabilityCounter(own: own, budgets: budgets, window: window, maintenance: maintenance)
+
+        #expect(tally.observed == .seconds(count.observed))
+        #expect(tally.unobserved == .seconds(count.unobserved))
+        #expect(tally.down == .seconds(count.outages.map(\.down).reduce(0, +)))
+        #expect(tally.plannedDown == .seconds(count.outages.map(\.planned).reduce(0, +)))
+        #expect(tally.belowBudget == .seconds(count.below))
+        #expect(tally.outages == count.outages.count)
+        #expect(tally.plannedOutages == count.outages.count { $0.planned == $0.down })
+        #expect(tally.availability == count.availability)
+        #expect(tally.meanTimeToRepair?.milliseconds == count.meanTimeToRepair())
+        #expect(tally.plannedMeanTimeToRepair?.milliseconds == count.meanTimeToRepair { $0.planned == $0.down })
+        #expect(tally.unplannedMeanTimeToRepair?.milliseconds == count.meanTimeToRepair { $0.planned < $0.down })
+        #expect(tally.meanTimeBetweenFailures?.milliseconds == count.meanTimeBetweenFailures)
+        #expect(tally.meanTimeToDetect?.milliseconds == count.meanTimeToDetect)
+    }
+
+    @Test func `tallies of two things add up`() {
+        let twice = HealthTimeline([step(0, 0, 1), step(10, 1, 1), step(50, 0, 1), step(60, 1, 1)])
+        let one = AvailabilityTotals(own: twice, window: span(0, 100), maintenance: [span(45, 70)])
+        let other = AvailabilityTotals(own: HealthTimeline([step(0, 1, 1)]), window: span(0, 300), maintenance: [])
+        let both = one + other
+        #expect(both.observed == .seconds(400))
+        #expect(both.down == .seconds(20))
+        #expect(both.plannedDown == .seconds(10))
+        #expect(both.availability == 0.95)
+        #expect(both.availabilityWithoutPlanned == 380.0 / 390)
+        #expect(both.meanTimeToRepair == .seconds(10))
+        #expect(both.unplannedMeanTimeToRepair == .seconds(10))
+        #expect(both.meanTimeBetweenFailures == .seconds(50))
+    }
+
+    @Test(arguments: 0..<1000)
+    func `two parts of a time have the planned and unplanned seconds of the whole`(seed: UInt64) {
+        var random = SplitMix(seed: seed)
+        let own = HealthTimeline(RandomObservations.observer(&random))
+        let budgets = (0..<random.below(3)).map { _ in HealthTimeline(RandomObservations.observer(&random)) }
+        let maintenance = (0..<random.below(4)).map { _ in RandomObservations.interval(&random) }
+            .map { span($0.lowerBound, $0.upperBound) }
+        let edges = (0..<3).map { _ in Int64(random.below(130)) }.sorted()
+        func tally(_ start: Int64, _ end: Int64) -> AvailabilityTotals {
+            AvailabilityTotals(own: own, budgets: budgets, window: span(start, end), maintenance: maintenance)
+        }
+        let (first, second) = (tally(edges[0], edges[1]), tally(edges[1], edges[2]))
+        let whole = tally(edges[0], edges[2])
+        #expect(whole.plannedDown == first.plannedDown + second.plannedDown)
+        #expect(whole.unplannedDown == first.unplannedDown + second.unplannedDown)
+        #expect(whole.belowBudget == first.belowBudget + second.belowBudget)
+        #expect(whole.plannedBelowBudget == first.plannedBelowBudget + second.plannedBelowBudget)
+    }
+
+    @Test func `an outage that began in maintenance is planned up to the end of that`() {
+        let timeline = HealthTimeline([step(0, 1, 1), step(12, 0, 1), step(60, 1, 1)])
+        let tally = AvailabilityTotals(own: timeline, window: span(0, 100), maintenance: [span(10, 20)])
+        #expect(tally.plannedDown == .seconds(8))
+        #expect(tally.unplannedDown == .seconds(40))
+        #expect(tally.plannedOutages == 0 && tally.unplannedOutages == 1)
+        let rest = timeline.unplannedOutages(in: span(0, 100), maintenance: [span(10, 20)])
+        var unplanned = outage(20, 60, 40)
+        unplanned.repair = .seconds(48)
+        #expect(rest == [unplanned])
+    }
+
+    @Test func `an outage long after a planned one is unplanned from its own start on`() {
+        let timeline = HealthTimeline([step(0, 1, 1), step(12, 0, 1), step(18, 1, 1), step(50, 0, 1), step(60, 1, 1)])
+        #expect(timeline.unplannedOutages(in: span(0, 100), maintenance: [span(10, 20)]).map(\.start) == [moment(50)])
+    }
+
+    @Test func `the repair of an outage that crosses a border is planned only if the whole outage is`() {
+        let timeline = HealthTimeline([step(0, 1, 1), step(12, 0, 1), step(60, 1, 1)])
+        let early = AvailabilityTotals(own: timeline, window: span(0, 15), maintenance: [span(10, 20)])
+        #expect(early.plannedDown == .seconds(3) && early.plannedOutages == 1 && early.meanTimeToRepair == nil)
+        let late = AvailabilityTotals(own: timeline, window: span(30, 100), maintenance: [span(10, 20)])
+        #expect(late.plannedDown == .zero && late.unplannedDown == .seconds(30))
+        #expect(late.plannedMeanTimeToRepair == nil && late.unplannedMeanTimeToRepair == .seconds(48))
+        let excused = AvailabilityTotals(own: timeline, window: span(30, 100), maintenance: [span(10, 70)])
+        #expect(excused.plannedDown == .seconds(30) && excused.unplannedDown == .zero)
+        #expect(excused.plannedMeanTimeToRepair == .seconds(48) && excused.unplannedMeanTimeToRepair == nil)
+    }
+
+    @Test func `an outage that began before maintenance is not planned because of it`() {
+        let timeline = HealthTimeline([step(0, 1, 1), step(5, 0, 1), step(60, 1, 1)])
+        let tally = AvailabilityTotals(own: timeline, window: span(15, 100), maintenance: [span(10, 70)])
+        #expect(tally.plannedDown == .zero && tally.unplannedDown == .seconds(45))
+    }
+
+    @Test func `an outage that was not seen to end is downtime, and no repair`() {
+        let open = HealthTimeline([step(0, 1, 1), step(90, 0, 1), step(91, 0, 1, observed: false)])
+        let tally = AvailabilityTotals(own: open, window: span(0, 1000), maintenance: [])
+        #expect(tally.down == .seconds(1) && tally.outages == 1)
+        #expect(tally.meanTimeToRepair == nil && tally.unplannedMeanTimeToRepair == nil)
+        let repaired = HealthTimeline([step(0, 0, 1), step(40, 1, 1)])
+        let both = tally + AvailabilityTotals(own: repaired, window: span(0, 1000), maintenance: [span(0, 40)])
+        #expect(both.meanTimeToRepair == .seconds(40) && both.plannedMeanTimeToRepair == .seconds(40))
+        #expect(both.unplannedMeanTimeToRepair == nil)
+    }
+
+    @Test func `a thing of which nobody saw anything has no figures`() {
+        let tally = AvailabilityTotals(own: nil, window: span(0, 100), maintenance: [])
+        #expect(tally == AvailabilityTotals())
+        #expect(tally.availability == nil)
+        #expect(tally.meanTimeToRepair == nil)
+    }
+}
+
+enum RandomObservations {
+    /// What one observer says, second by second.
+    static func observer(_ random: inout SplitMix) -> [HealthStep] {
+        (0..<random.below(12)).map { _ in
+            step(Int64(random.below(120)), random.below(3), random.below(4), observed: random.below(4) > 0)
+        }.sorted { $0.at < $1.at }
+    }
+
+    static func interval(_ random: inout SplitMix) -> Range<Int64> {
+        let start = Int64(random.below(100))
+        return start..<(start + Int64(random.below(30)))
+    }
+}
+
+/// The other calculation: a state for each second, then a walk over the seconds.
+struct NaiveAvailabilityCounter {
+    enum HealthState { case unknown, up, down }
+    struct CountedOutage {
+        var start: Int64
+        var down: Int64
+        var planned: Int64
+        /// All its seconds, if it ended in the window.
+        var repair: Int64?
+    }
+
+    var observed: Int64 = 0
+    var unobserved: Int64 = 0
+    var below: Int64 = 0
+    var outages: [CountedOutage] = []
+    var delays: [Int64] = []
+
+    init(own: [[HealthStep]], budgets: [[HealthStep]], window: Range<Int64>, maintenance: [Range<Int64>]) {
+        var open = false
+        var plannedEnd: Int64 = 0
+        var lastUp: Int64?
+        // Of the outage that goes on: all its seconds, the last of them, and its place among those that count.
+        var (whole, lastDown, place): (Int64, Int64, Int?) = (0, 0, nil)
+        // Nobody says anything after second 120.
+        for second in -1..<max(window.upperBound, 122) {
+            let state = Self.state(own, at: second)
+            let counts = window.contains(second)
+            if counts {
+                if state != .unknown { observed += 1 }
+                if Self.isGap(own, at: second) { unobserved += 1 }
+                if budgets.contains(where: { Self.isBelow($0, at: second) }) { below += 1 }
+            }
+            switch state {
+            case .unknown: break
+            case .up:
+                if let place, lastDown < window.upperBound { outages[place].repair = whole }
+                (open, whole, place) = (false, 0, nil)
+                lastUp = second
+            case .down:
+                if !open { plannedEnd = Self.end(of: maintenance, at: second) }
+                (whole, lastDown) = (whole + 1, second)
+                if place == nil, counts {
+                    place = outages.count
+                    outages.append(CountedOutage(start: second, down: 0, planned: 0))
+                }
+                if !open, counts, let lastUp { delays.append(second - lastUp - 1) }
+                open = true
+                if counts {
+                    outages[outages.count - 1].down += 1
+                    outages[outages.count - 1].planned += second < plannedEnd ? 1 : 0
+                }
+            }
+        }
+    }
+
+    var availability: Double? {
+        let down = outages.map(\.down).reduce(0, +)
+        return observed > 0 ? Double(observed - down) / Double(observed) : nil
+    }
+    var meanTimeBetweenFailures: Int64? { Self.mean(zip(outages, outages.dropFirst()).map { $1.start - $0.start }) }
+    var meanTimeToDetect: Int64? { Self.mean(delays) }
+
+    func meanTimeToRepair(of isMeant: (CountedOutage) -> Bool = { _ in true }) -> Int64? {
+        Self.mean(outages.filter(isMeant).compactMap(\.repair))
+    }
+
+    /// The same second where there is none.
+    private static func end(of maintenance: [Range<Int64>], at second: Int64) -> Int64 {
+        var end = second
+        while let next = maintenance.first(where: { $0.contains(end) }) { end = next.upperBound }
+        return end
+    }
+
+    private static func mean(_ seconds: [Int64]) -> Int64? {
+        seconds.isEmpty ? nil : seconds.reduce(0, +) * 1000 / Int64(seconds.count)
+    }
+
+    private static func state(_ observers: [[HealthStep]], at second: Int64) -> HealthState {
+        let words = observers.compactMap { $0.last { $0.at <= moment(second) } }.filter(\.observed)
+        // The newest word counts; of two at once the worse one, then the first.
+        guard let best = words.min(by: { ($1.at, $0.healthy) < ($0.at, $1.healthy) }) else { return .unknown }
+        return best.healthy == 0 && best.wanted > 0 ? .down : .up
+    }
+
+    private static func isGap(_ observers: [[HealthStep]], at second: Int64) -> Bool {
+        let begun = observers.contains { $0.contains { $0.at <= moment(second) } }
+        return begun && state(observers, at: second) == .unknown
+    }
+
+    private static func isBelow(_ budget: [HealthStep], at second: Int64) -> Bool {
+        guard let word = budget.last(where: { $0.at <= moment(second) }), word.observed else { return false }
+        return word.healthy < word.wanted
+    }
+}

@@ -1,0 +1,130 @@
+import Availability
+import Testing
+
+struct HealthTimelineTests {
+    /// What a workload went through, step by step, and what that comes to over seconds 0 to 100.
+    struct TimelineCase: CustomTestStringConvertible, Sendable {
+        let testDescription: String
+        let steps: [HealthStep]
+        let down, below, gaps: [Interval]
+        let availability: Double?
+
+        /// What is down is below what is wanted too.
+        init(
+            _ name: String,
+            _ steps: HealthStep...,
+            down: Interval? = nil,
+            below: Interval? = nil,
+            gap: Interval? = nil,
+            up: Double?
+        ) {
+            (testDescription, self.steps, availability) = (name, steps, up)
+            (self.down, self.below) = ([down].compactMap(\.self), [below ?? down].compactMap(\.self))
+            gaps = [gap].compactMap(\.self)
+        }
+    }
+
+    static let stories: [TimelineCase] = [
+        TimelineCase("nothing is known", gap: span(0, 100), up: nil),
+        TimelineCase("all is well", step(0, 3, 3), up: 1),
+        TimelineCase("one of three is away", step(0, 3, 3), step(10, 2, 3), step(30, 3, 3), below: span(10, 30), up: 1),
+        TimelineCase("the only pod moves", step(0, 1, 1), step(10, 0, 1), step(15, 1, 1), down: span(10, 15), up: 0.95),
+        TimelineCase("none is wanted, so none is missed", step(0, 1, 1), step(10, 0, 0), up: 1),
+        TimelineCase(
+            "numbers change",
+            step(0, 2, 3),
+            step(10, 1, 3),
+            step(20, 1, 2),
+            step(30, 2, 2),
+            below: span(0, 30),
+            up: 1
+        ),
+        TimelineCase(
+            "a gap",
+            step(0, 0, 1),
+            blind(20),
+            step(60, 1, 1),
+            down: span(0, 20),
+            gap: span(20, 60),
+            up: 40.0 / 60
+        ),
+        TimelineCase("the time before the first step is a gap", step(40, 1, 1), gap: span(0, 40), up: 1),
+        TimelineCase(
+            "what reaches beyond the window is cut",
+            step(-50, 0, 1),
+            step(200, 1, 1),
+            down: span(0, 100),
+            up: 0
+        ),
+        TimelineCase(
+            "two at once",
+            step(0, 0, 1),
+            step(0, 1, 1),
+            step(50, 1, 1),
+            step(50, 0, 1),
+            down: span(50, 100),
+            up: 0.5
+        ),
+        TimelineCase("steps in any order", step(60, 1, 1), step(0, 1, 1), step(50, 0, 1), down: span(50, 60), up: 0.9),
+        TimelineCase("nobody ever looked", blind(0), gap: span(0, 100), up: nil),
+    ]
+
+    @Test(arguments: stories) func `a timeline tells down, below and unobserved apart`(story: TimelineCase) {
+        let timeline = HealthTimeline(story.steps)
+        #expect(timeline.down(in: span(0, 100)) == story.down)
+        #expect(timeline.belowWanted(in: span(0, 100)) == story.below)
+        #expect(timeline.unobserved(in: span(0, 100)) == story.gaps)
+        #expect(timeline.availability(in: span(0, 100)) == story.availability)
+    }
+
+    @Test func `an empty window holds nothing`() {
+        let timeline = HealthTimeline([step(0, 0, 1)])
+        #expect(timeline.down(in: span(10, 10)).isEmpty)
+        #expect(timeline.unobserved(in: span(10, 5)).isEmpty)
+        #expect(timeline.availability(in: span(10, 10)) == nil)
+    }
+}
+
+/// Seconds 0 to 100, of which somebody looked at 0 to 20 and 30 to 90.
+struct PresenceTests {
+    @Test(arguments: [
+        ("all the time", [step(-10, 1, 1)], span(0, 100)),
+        ("it came while somebody looked", [step(40, 1, 1)], span(40, 100)),
+        ("it came while nobody looked", [step(30, 1, 1)], span(20, 100)),
+        ("it left", [step(-10, 1, 1), step(50, 0, 0)], span(0, 50)),
+        ("it left while nobody looked", [step(0, 1, 1), step(20, 1, 1, observed: false), step(30, 0, 0)], span(0, 30)),
+        ("it was away for a while", [step(0, 1, 1), step(40, 0, 0), step(60, 0, 1)], span(0, 100)),
+        ("it wanted a pod for a while", [step(0, 0, 0), step(40, 0, 1), step(60, 0, 0)], span(40, 60)),
+        ("it was gone before", [step(-10, 1, 1), step(-5, 0, 0)], span(100, 100)),
+        ("nobody saw it", [step(-10, 1, 1), step(-5, 1, 1, observed: false)], span(0, 100)),
+    ])
+    func `a thing is there from when it came until it left for good`(
+        story: String,
+        steps: [HealthStep],
+        expected: Interval
+    ) {
+        let looks = [span(0, 20), span(30, 90)]
+        #expect(HealthTimeline(steps).presence(in: span(0, 100), looks: looks) == expected, "\(story)")
+    }
+}
+
+struct IntervalTests {
+    @Test func `a union joins what overlaps or touches and drops what is empty`() {
+        let union = [span(20, 30), span(0, 5), span(5, 7), span(25, 26), span(28, 40), span(50, 50), span(70, 60)].union
+        #expect(union == [span(0, 7), span(20, 40)])
+        #expect(union.duration == .seconds(27))
+    }
+
+    @Test(arguments: [
+        (span(0, 10), span(5, 20), span(5, 10)), (span(0, 10), span(10, 20), nil),
+        (span(0, 10), span(2, 3), span(2, 3)), (span(0, 10), span(30, 40), nil),
+    ]) func `an intersection is what both have`(left: Interval, right: Interval, common: Interval?) {
+        #expect(left.intersection(right) == common)
+        #expect(right.intersection(left) == common)
+    }
+
+    @Test func `an interval that ends before it starts has no length`() {
+        #expect(span(10, 5).duration == .zero)
+        #expect(span(5, 10).duration == .seconds(5))
+    }
+}

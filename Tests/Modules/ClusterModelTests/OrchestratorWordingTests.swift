@@ -1,0 +1,14 @@
+import ClusterModel
+import Foundation
+import Testing
+
+struct OrchestratorWordingTests {
+    /// So a plan can still be read once advice has got further words.
+    @Test func `a plan file keeps what people call things, and no advice`() throws {
+        var terms = OrchestratorWording()
+        (terms.pod, terms.requests) = ("task", "the reservations of its service")
+        let data = try JSONEncoder().encode(terms)
+        #expect(!String(decoding: data, as: UTF8.self).contains("reservations"))
+        #expect(try JSONDecoder().decode(OrchestratorWording.self, from: data).pod == "task")
+    }
+}

@@ -1,0 +1,52 @@
+import ClusterModel
+import Testing
+
+struct PodTemplateRangesTests {
+    private static func pod(_ name: String, like other: Pod? = nil) -> Pod {
+        var pod = Pod(id: PodID(namespace: "shop", name: name), uid: name, labels: ["app": String(name.prefix(3))])
+        if let other { pod.become(twinOf: other) }
+        return pod
+    }
+
+    /// Three twins, and one pod that stands among them by its name.
+    private static var cluster: Cluster {
+        let first = pod("web-1")
+        return Cluster(nodes: [], pods: [first, pod("web-2", like: first), pod("web-2b"), pod("web-3", like: first)])
+    }
+
+    private static func labels(in cluster: Cluster) -> (answers: [String?], questions: Int) {
+        var questions = 0
+        let answers = cluster.mapByTraits { pod in
+            questions += 1
+            return pod.labels["app"]
+        }
+        return (answers, questions)
+    }
+
+    @Test func `twins side by side are asked once`() {
+        let (answers, questions) = Self.labels(in: Self.cluster)
+        #expect(answers == ["web", "web", "web", "web"])
+        #expect(questions == 3)
+        #expect(Self.cluster.rowNumbers == [0, 0, 1, 2])
+    }
+
+    @Test func `a pod that changes answers for itself`() {
+        var cluster = Self.cluster
+        var changed = cluster.pods[1]
+        changed.labels = ["app": "db"]
+        cluster.apply(.pod(changed))
+        #expect(Self.labels(in: cluster).answers == ["web", "db", "web", "web"])
+        #expect(cluster.places { $0.labels["app"] == "db" } == [1])
+        #expect(cluster.hasPod { $0.labels["app"] == "db" })
+        cluster.apply(.podGone(changed.id, uid: changed.uid))
+        #expect(Self.labels(in: cluster).answers == ["web", "web", "web"])
+        #expect(!cluster.hasPod { $0.labels["app"] == "db" })
+    }
+
+    @Test func `other pods make other rows`() {
+        let cluster = Self.cluster
+        let fewer = cluster.withPods(Array(cluster.pods.dropFirst(2)))
+        #expect(fewer.rowNumbers == [0, 1])
+        #expect(fewer.withPods([]).rowNumbers.isEmpty)
+    }
+}

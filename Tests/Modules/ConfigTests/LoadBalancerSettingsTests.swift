@@ -1,0 +1,44 @@
+import Config
+import Testing
+
+@Suite struct LoadBalancerSettingsTests {
+    /// The answer to `show stat` of a HAProxy with two servers, whose names are not those of the hosts.
+    private static let table = """
+        # pxname,svname,qcur,qmax,scur
+        web,FRONTEND,,,0
+        web,app1,0,0,0
+        web,app2,0,0,0
+        web,BACKEND,0,0,0
+        """
+
+    @Test(
+        arguments: [
+            (["web/$HOST"], "app1", 0), (["web/$HOST"], "web-1", 1), (["api/$HOST", "web/$HOST"], "app2", 0),
+            (["web/$HOST"], "app", 1),
+        ] as [([String], String, Int32)]
+    )
+    func `HAProxy knows a host by the names of its servers`(_ servers: [String], _ host: String, _ code: Int32) throws {
+        let settings = LoadBalancerSettings(via: [], haproxy: "/run/admin.sock", servers: servers)
+        let answer = "cat >/dev/null\ncat <<'END'\n\(Self.table)\nEND\n"
+        let known = try #require(settings.known)
+        #expect(try run(known, host, socat: answer).code == code)
+    }
+
+    @Test func `HAProxy first keeps new users away from a host, then also those with a session there`() throws {
+        let settings = LoadBalancerSettings(via: [], haproxy: "/run/admin.sock", servers: ["web/$HOST"])
+        let states = try [settings.out, #require(settings.shut), settings.back].map { script in
+            // What HAProxy is told comes back as a complaint.
+            try run(script, "app1", socat: "cat").text
+        }
+        #expect(states == ["drain", "maint", "ready"].map { "set server web/app1 state \($0)\n" })
+    }
+
+    /// Runs a line of the settings with a program in the place of `socat`.
+    private func run(
+        _ script: String,
+        _ host: String,
+        socat: String
+    ) throws -> (text: String, errors: String, code: Int32) {
+        try ShellSandbox(programs: ["socat": socat]).run(["HOST=\(host)", "sh", "-c", script])
+    }
+}

@@ -1,0 +1,40 @@
+import Config
+import Testing
+
+struct MaintenanceWindowSettingsTests {
+    @Test(arguments: [
+        ("Sat 01:00-05:00 Asia/Seoul", [6] as [Int], 60, 300, "Asia/Seoul"),
+        ("Mon-Fri 22:00-04:00", [1, 2, 3, 4, 5], 1320, 240, "UTC"),
+        ("Sat,Sun 00:00-24:00 UTC", [0, 6], 0, 1440, "UTC"),
+        ("fri-mon 01:30-02:00 Europe/Berlin", [5, 6, 0, 1], 90, 120, "Europe/Berlin"),
+        ("daily 03:00-04:00", [0, 1, 2, 3, 4, 5, 6], 180, 240, "UTC"),
+    ])
+    func `a window is read`(text: String, days: [Int], start: Int, end: Int, zone: String) throws {
+        let window = try #require(MaintenanceWindowSettings(text))
+        #expect(window.days == Set(days) && window.start == start && window.end == end && window.zone == zone)
+    }
+
+    @Test(arguments: [
+        "", "Sat", "Sat 1:00-5:00", "Sat 01:00", "Sat 25:00-26:00", "Sat 01:60-02:00", "Someday 01:00-02:00",
+        "Sat- 01:00-02:00", "Sat 01:00-02:00 UTC extra", "Sat 24:00-02:00", "Mon-Tue-Wed 01:00-02:00",
+    ])
+    func `anything else is none`(text: String) { #expect(MaintenanceWindowSettings(text) == nil) }
+
+    @Test(arguments: [
+        ("BST", false), ("IST", false), ("CST", false), ("KST", false), ("UTC", true), ("GMT", true),
+        ("Europe/London", true), ("Japan", true),
+    ])
+    func `a zone's name that means several is refused`(name: String, isClear: Bool) {
+        #expect((TimeZoneParser.zone(name) != nil) == isClear)
+    }
+
+    @Test func `a maintenance needs a playbook only, is called by its file, and passes windows on as they are read`()
+        throws
+    {
+        let entry = try #require(try load("maintenance: [{playbook: patches.v2.yaml}]").maintenance.first)
+        #expect(entry.name == "patches" && entry.onObstacle == .skip && !entry.isPaused && entry.windows.isEmpty)
+        let text = "maintenance: [{playbook: p.yaml, windows: [Fri-Sun 22:05-04:00 Asia/Seoul]}]"
+        let window = try #require(try load(text).maintenance.first?.windows.first)
+        #expect(window.text == "sun,fri,sat 22:05-04:00 Asia/Seoul" && MaintenanceWindowSettings(window.text) == window)
+    }
+}

@@ -1,0 +1,141 @@
+import BuiltInPlaybooks
+import Config
+import Foundation
+import TestSupport
+import Testing
+
+@Suite struct PlaybookIncludeTests {
+    private func resolve(_ text: String, _ files: [String: String] = [:]) throws -> (playbook: Playbook, text: String) {
+        let resolved = try Playbook.resolve(file: "site/p.yaml", text: text) { files[$0] }
+        return (resolved.playbook, resolved.text.text)
+    }
+
+    private func complaint(_ text: String, _ files: [String: String] = [:]) -> String {
+        do { return "no complaint about \(try resolve(text, files).playbook.name)" } catch { return "\(error)" }
+    }
+
+    private static let base = """
+        description: the base
+        requires: {purpose: upgrade, programs: [curl]}
+        include: f.sh
+        needsPatch: true
+        inputs: {A: {default: base}, B: {}}
+        steps: [{name: first, run: greet}]
+        """
+
+    @Test func `an included playbook comes first, and the own keys replace its keys`() throws {
+        let own =
+            "name: p\ninclude: lib/base.yaml\nrequires: {programs: a|b}\ninputs: {A: {default: own}}\nsteps: [{name: second, run: x}]"
+        let playbook = try resolve(own, ["lib/base.yaml": Self.base, "lib/f.sh": "greet() { :; }\r\n"]).playbook
+        #expect(playbook.steps(for: .worker).map(\.name) == ["first", "second"])
+        #expect(try playbook.resolveInputs(given: [:]) == ["A": "own", "B": ""])
+        #expect(playbook.requires.lines == ["purpose: upgrade", "programs: a|b"])
+        #expect(playbook.name == "p" && playbook.description == "the base" && playbook.needsPatch)
+        #expect(playbook.functions.map(\.text) == ["greet() { :; }\n"])
+    }
+
+    @Test func `included steps stand where the include stands`() throws {
+        let own = "name: p\nsteps: [{name: a, run: x}, {include: s.yaml}, {name: d, run: x}]"
+        let steps = "include: f.sh\ninputs: {N: {}}\nsteps: [{name: b, run: x}, {name: c, run: x}]"
+        let playbook = try resolve(own, ["s.yaml": steps, "f.sh": "f() { :; }"]).playbook
+        #expect(playbook.steps(for: .worker).map(\.name) == ["a", "b", "c", "d"])
+        #expect(playbook.inputs.map(\.name) == ["N"] && playbook.functions.map(\.file) == ["f.sh"])
+    }
+
+    @Test(arguments: [
+        "name: p\ninclude: lib/base.yaml", "{name: p, include: [lib/base.yaml]}\n...\n",
+        "name: p\r\ninclude: lib/base.yaml\r\n",
+    ])
+    func `the resolved text is the same playbook without any file`(own: String) throws {
+        let resolved = try resolve(own, ["lib/base.yaml": Self.base, "lib/f.sh": "greet() {\n\techo 안녕 \n}"])
+        #expect(resolved.text.hasPrefix(own))
+        #expect(try Playbook.load(file: "site/p.yaml", text: resolved.text) == resolved.playbook)
+    }
+
+    @Test func `a playbook without includes keeps its text, and so its digest`() throws {
+        let own = "# a comment\nname: p\nsteps: [{name: a, run: x}]\n"
+        #expect(try resolve(own).text == own)
+    }
+
+    @Test func `a plan keeps the library that it was made with`() throws {
+        let own = "name: p\ninclude: library/files.sh\nsteps: [{name: a, run: x}]"
+        #expect(try resolve(own).playbook.functions.map(\.text) == [BuiltInPlaybooks.text(of: "library/files.sh")])
+        let saved = try resolve(own, ["library/files.sh": "older() { :; }"]).text
+        #expect(try Playbook.load(file: "p.yaml", text: saved).functions.map(\.text) == ["older() { :; }"])
+    }
+
+    @Test func `a built-in playbook takes no file from the user's folder`() throws {
+        let playbook = try resolve("name: p\ninclude: os-patch", ["library/files.sh": "other() { :; }"]).playbook
+        #expect(
+            !playbook.functions.isEmpty
+                && playbook.functions.allSatisfy { $0.text == BuiltInPlaybooks.text(of: $0.file) }
+        )
+    }
+
+    @Test(
+        arguments: [
+            (
+                "include: library/fils.sh", [:],
+                "site/p.yaml:2:10: include: there is no file `library/fils.sh` beside the playbook, and no built-in one (did you mean `library/files.sh`?)"
+            ),
+            (
+                "include: a.yaml", ["a.yaml": "include: b.yaml", "b.yaml": "include: a.yaml"],
+                "site/b.yaml:1:10: include: `a.yaml` includes itself"
+            ),
+            (
+                "include: a.yaml", ["a.yaml": "steps:\n- {name: a, rnu: x}"],
+                "site/a.yaml:2:13: steps[0].rnu: unknown key"
+            ),
+            (
+                "steps: [{include: a.yaml}]", ["a.yaml": "needed: x\nsteps: [{name: a, run: x}]"],
+                "only a file with `steps`"
+            ),
+            ("steps: [{include: a.yaml, run: x}]", [:], "`include` stands with other keys"),
+            (
+                "include: a.yaml\nsteps: [{name: a, run: y}]", ["a.yaml": "steps: [{name: a, run: x}]"],
+                "has a step `a` already"
+            ),
+            ("include: f.sh", ["f.sh": "f() { :; }"], "`steps` is missing"),
+            ("include: os-patch\nrequires: {distributions: [k3z]}", [:], "did you mean `k3s`?"),
+            ("include: os-patch\npreflight: [{name: a, run: x, reboot: true}]", [:], "unknown key `reboot`"),
+            ("steps: [{name: a, upload: {folder: a, file: b, to: /c}}]", [:], "`file` does not go with `folder`"),
+        ] as [(String, [String: String], String)]
+    )
+    func `a mistake is refused in the file that has it`(keys: String, files: [String: String], expected: String) {
+        let text = complaint("name: p\n\(keys)", files)
+        #expect(text.contains(expected), "\(text)")
+    }
+
+    @Test func `files that multiply their includes are refused at once`() {
+        let files =
+            (0..<30).map { ("\($0).yaml", "include: [\($0 + 1).yaml, \($0 + 1).yaml]") } + [
+                ("30.yaml", Self.base), ("f.sh", ":"),
+            ]
+        #expect(
+            complaint("name: p\ninclude: 0.yaml", Dictionary(uniqueKeysWithValues: files)).contains(
+                "more than 100 files"
+            )
+        )
+    }
+
+    @Test func `the program has exactly the files of the folder`() throws {
+        let all = try FileManager.default.subpathsOfDirectory(atPath: Project.file("playbooks").path)
+        let files = all.filter { $0 != "library" }.sorted()
+        #expect(files == BuiltInPlaybooks.paths)
+        for path in files {
+            #expect(try Project.text(of: "playbooks/\(path)") == BuiltInPlaybooks.text(of: path), "\(path)")
+        }
+    }
+
+    @Test(
+        arguments: [
+            ("Ubuntu 24.04.1 LTS", .debian), ("Rocky Linux 9.4 (Blue Onyx)", .rhel), ("Fedora CoreOS 40", .coreos),
+            ("Red Hat Enterprise Linux CoreOS 416", .coreos), ("SUSE Linux Enterprise Server 15 SP6", .suse),
+            ("SUSE Linux Enterprise Micro 5.5", .microos), ("Talos (v1.9.0)", .talos), ("openEuler 22.03", nil),
+            ("", nil),
+        ] as [(String, OSFamily?)]
+    )
+    func `a system is known by the name that its kubelet reports`(name: String, family: OSFamily?) {
+        #expect(OSFamily(system: name) == family)
+    }
+}

@@ -1,0 +1,65 @@
+import Config
+import Foundation
+import TestSupport
+import Testing
+
+/// Bad files, and the complaints that must be made about them, exactly and in this order.
+@Suite struct YAMLDiagnosticTests {
+    struct InvalidFile: Sendable, CustomTestStringConvertible {
+        let testDescription: String
+        let text: String
+        /// Without the file's name.
+        let complaints: [String]
+
+        /// A case of a file in `Problems` is `== NAME`, the text, and a line with `!! ` for each complaint.
+        static func all(in name: String) throws -> [InvalidFile] {
+            try ("\n" + Project.text(of: "Tests/Modules/ConfigTests/Problems/\(name)")).dropLast().split(
+                separator: "\n== "
+            )
+            .map {
+                let (name, parts) = ($0.prefix { $0 != "\n" }, $0.split(separator: "\n!! ").map(String.init))
+                let text = parts[0].dropFirst(name.count + 1) + "\n"
+                return InvalidFile(
+                    testDescription: String(name),
+                    text: String(text),
+                    complaints: Array(parts.dropFirst())
+                )
+            }
+        }
+
+        func expectRefusal<Value>(by load: (_ file: String, _ text: String) throws(YAMLValidationError) -> Value) {
+            let error = #expect(throws: YAMLValidationError.self) { _ = try load("f.yaml", text) }
+            #expect(error?.description == complaints.map { "f.yaml:\($0)" }.joined(separator: "\n"))
+        }
+    }
+
+    /// What would not show in a file of cases.
+    private static let unseen = [
+        ("a tab", "name: a\nsteps:\n\t- name: x\n", "3:1: a tab cannot indent YAML (use spaces)"),
+        (
+            "a control character", "name: a\r\ndescription: b\u{1}\r\n",
+            "2:15: not valid YAML: control characters are not allowed (save the file as UTF-8 text)"
+        ),
+        (
+            "a script too long for one argument",
+            "name: a\nsteps: [{name: s, run: \(String(repeating: "x", count: 98_305))}]",
+            "2:24: steps[0].run: the script has 98305 bytes, more than 98304 (put the bulk in a file on the node)"
+        ),
+    ].map { InvalidFile(testDescription: $0, text: $1, complaints: [$2]) }
+
+    @Test(arguments: try InvalidFile.all(in: "playbooks.txt") + unseen)
+    func `a bad playbook is refused with the place and the fix`(bad: InvalidFile) {
+        bad.expectRefusal(by: Playbook.load)
+    }
+
+    @Test(arguments: try InvalidFile.all(in: "settings.txt"))
+    func `bad settings are refused with the place and the fix`(bad: InvalidFile) {
+        bad.expectRefusal(by: Settings.load)
+    }
+
+    @Test func `problems come in the order of the lines`() {
+        let late = YAMLDiagnostic(file: "f", line: 9, column: 1, message: "late")
+        let early = YAMLDiagnostic(file: "f", line: 2, column: 7, path: "a", message: "early", fix: "mend it")
+        #expect(YAMLValidationError([late, early]).description == "f:2:7: a: early (mend it)\nf:9:1: late")
+    }
+}

@@ -1,0 +1,53 @@
+import Foundation
+
+@testable import Docker
+
+/// Hosts and containers as their engines tell of them.
+enum ComposeHostFixtures {
+    /// - Parameter containers: see ``container(_:_:needs:status:state:)``.
+    static func state(
+        _ name: String,
+        _ containers: [JSONValue],
+        note: HostMaintenanceMarkers? = nil
+    ) throws -> ComposeHostState {
+        let info = #"{"ID":"id-\#(name)","NCPU":4,"MemTotal":8000000000,"OSType":"linux","ServerVersion":"20.10.24"}"#
+        return ComposeHostState(
+            name: name,
+            isReachable: true,
+            info: try JSONValue(Data(info.utf8)),
+            containers: containers.compactMap { ComposeContainer(json: $0) },
+            note: note
+        )
+    }
+
+    /// As `GET /containers/json` has it.
+    static func container(
+        _ id: String,
+        _ service: String,
+        needs: String = "",
+        status: String = "Up 3 minutes (healthy)",
+        state: String = "running",
+        labels: String = ""
+    ) throws -> JSONValue {
+        let text = """
+            {"Id":"\(id)","ImageID":"sha256:1","State":"\(state)","Status":"\(status)","Labels":{
+            "com.docker.compose.project":"shop","com.docker.compose.service":"\(service)",
+            "com.docker.compose.container-number":"1","com.docker.compose.oneoff":"False",
+            "com.docker.compose.depends_on":"\(needs)"\(labels)}}
+            """
+        return try JSONValue(Data(text.utf8))
+    }
+
+    /// Of a host that has left.
+    ///
+    /// - Parameter containers: that ran, and were told to stop.
+    static func note(_ containers: [String], isReturning: Bool = false) -> HostMaintenanceMarkers {
+        let labels = [
+            HostMaintenanceMarkers.ownerLabel: "run-1",
+            HostMaintenanceMarkers.containersLabel: containers.joined(separator: ","),
+        ]
+        var note = HostMaintenanceMarkers(labels: labels)
+        (note.stopped, note.isReturning) = (Set(containers), isReturning)
+        return note
+    }
+}

@@ -1,0 +1,105 @@
+import BackendAPI
+import ClusterModel
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import Docker
+
+/// A host that leaves and comes back, by the calls that a run makes.
+struct ComposeMaintenanceTests {
+    private static let gone = PodID(namespace: "shop", name: "any")
+
+    @Test(arguments: BackendContract.allCases)
+    func `hosts keep the contract of all backends`(rule: BackendContract) async throws {
+        try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
+            let time = try #require(hosts.time as? AutoAdvancingClock)
+            let other = try await ComposeCluster.connect(by: [engine], addresses: [:], balancer: nil, time: time)
+            try await rule.hold(at: BackendContract.ClientPair(hosts, other, node: "web-1", time: time))
+            await other.shutdown()
+        }
+    }
+
+    @Test func `a run whose lock was broken neither stops a container nor starts one`() async throws {
+        try await FakeComposeEngine.serve(["cache", "web"]) { engine, hosts async throws in
+            _ = try await hosts.acquireLease(holder: "run-1", duration: .seconds(30))
+            _ = try await hosts.cordon(node: "web-1", owner: "run-1")
+            #expect(try await hosts.evict(pod: Self.gone, uid: "web") == .admitted)
+            #expect(try await hosts.breakLock(of: "run-1") == nil)
+            let refusal = ClusterAPIError.fenced(by: "")
+            await #expect(throws: refusal) { try await hosts.evict(pod: Self.gone, uid: "cache") }
+            await #expect(throws: refusal) { try await hosts.uncordon(node: "web-1", owner: "run-1") }
+            #expect(engine.running == ["cache"])
+        }
+    }
+
+    @Test func `a job that ends in the moment in which it would be stopped is not started again`() async throws {
+        try await FakeComposeEngine.serve(["job", "web"]) { engine, hosts async throws in
+            engine.world.withLock { $0.endsFirst = ["job"] }
+            _ = try await hosts.cordon(node: "web-1", owner: "run-1")
+            for id in ["job", "web"] { _ = try await hosts.evict(pod: Self.gone, uid: id) }
+            #expect(engine.running.isEmpty)
+            _ = try await hosts.uncordon(node: "web-1", owner: "run-1")
+            try await hosts.settle()
+            #expect(engine.world.withLock { $0.started } == ["web"])
+            #expect(engine.world.withLock { $0.volumes.isEmpty })
+        }
+    }
+
+    @Test func `a container that has been stopped comes back, whoever asks for that a second time`() async throws {
+        try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
+            _ = try await hosts.cordon(node: "web-1", owner: "run-1")
+            let link = try #require(hosts.link("web-1"))
+            // The second one may come from a run that was resumed, and finds the container stopped.
+            for _ in 1...2 { try await link.stop("web") }
+            _ = try await hosts.uncordon(node: "web-1", owner: "run-1")
+            #expect(engine.running == ["web"])
+        }
+    }
+
+    @Test func `a container that was started on a host in maintenance comes back with it`() async throws {
+        try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
+            _ = try await hosts.cordon(node: "web-1", owner: "run-1")
+            engine.world.withLock { $0.containers["new"] = true }
+            _ = try await hosts.snapshot()
+            for id in ["new", "web"] { #expect(try await hosts.evict(pod: Self.gone, uid: id) == .admitted) }
+            _ = try await hosts.uncordon(node: "web-1", owner: "run-1")
+            #expect(engine.running == ["new", "web"])
+        }
+    }
+
+    @Test(arguments: [true, false]) func `the last note of a maintenance goes, though whoever removed them was killed`(
+        _ isRun: Bool
+    ) async throws {
+        try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
+            let link = try #require(hosts.link("web-1"))
+            _ = try await link.note(HostMaintenanceMarkers.returnName, [:])
+            #expect(try await hosts.snapshot().pods.allSatisfy(\.ready))
+            if isRun { try await hosts.settle() } else { _ = try await hosts.uncordon(node: "web-1", cordonedBy: nil) }
+            #expect(engine.world.withLock { $0.volumes.isEmpty })
+        }
+    }
+
+    @Test func `nothing is planned for hosts of which one is there twice`() async throws {
+        try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
+            await #expect(throws: ClusterAPIError.self) {
+                _ = try await ComposeCluster.connect(
+                    by: [engine, engine],
+                    addresses: [:],
+                    balancer: nil,
+                    time: hosts.time
+                )
+            }
+        }
+    }
+
+    @Test func `while a host is silent, the others do not pass for another cluster`() async throws {
+        try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
+            #expect(try await hosts.identity() == "engine-1")
+            let routes: [any DockerRoute] = [engine, LocalDockerEngine(socket: "/tmp/evenkeel-nobody")]
+            let partly = try await ComposeCluster.connect(by: routes, addresses: [:], balancer: nil, time: hosts.time)
+            #expect(try await partly.identity() == nil)
+            await partly.shutdown()
+        }
+    }
+}

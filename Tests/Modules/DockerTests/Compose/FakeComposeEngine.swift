@@ -1,0 +1,114 @@
+import Foundation
+import NIOHTTP1
+import Synchronization
+import TestSupport
+
+@testable import Docker
+
+/// A small Docker engine behind a Unix socket. Its containers are healthy as soon as they run.
+final class FakeComposeEngine: DockerRoute, DockerConnection {
+    struct EngineState {
+        /// Whether each container runs, by its id, which is also the name of its service.
+        var containers: [String: Bool]
+        /// Containers whose work ends in the very moment in which they are told to stop.
+        var endsFirst: Set<String> = []
+        /// Labels by the volume's name.
+        var volumes: [String: [String: String]] = [:]
+        /// Containers that were started, in order.
+        var started: [String] = []
+    }
+
+    let name = "web-1"
+    let socket = "/tmp/evenkeel-\(UUID().uuidString.prefix(8))"
+    let world: Mutex<EngineState>
+
+    private init(_ containers: [String]) {
+        world = Mutex(EngineState(containers: Dictionary(uniqueKeysWithValues: containers.map { ($0, true) })))
+    }
+
+    func open() async throws -> any DockerConnection { self }
+    func close() async {}
+
+    var running: [String] { world.withLock { world in world.containers.filter(\.value).keys.sorted() } }
+
+    /// Serves a host with these containers while `body` runs.
+    static func serve(
+        _ containers: [String],
+        balancer: (any LoadBalancer)? = nil,
+        _ body: (FakeComposeEngine, ComposeCluster) async throws -> Void
+    ) async throws {
+        let engine = FakeComposeEngine(containers)
+        defer { try? FileManager.default.removeItem(atPath: engine.socket) }
+        try await TestWebServer.serve(on: engine.socket) { asked in
+            engine.answer(to: asked)
+        } _: { _ in
+            let hosts = try await ComposeCluster.connect(
+                by: [engine],
+                addresses: [:],
+                balancer: balancer,
+                time: AutoAdvancingClock()
+            )
+            try await body(engine, hosts)
+            await hosts.shutdown()
+        }
+    }
+
+    private func answer(to asked: TestWebServer.ReceivedRequest) -> [TestWebServer.ResponseStep] {
+        let path = asked.path.prefix { $0 != "?" }.split(separator: "/").map(String.init)
+        // As in `/v1.41/info`.
+        let place = Array(path.drop { $0.hasPrefix("v1.") })
+        let answer = world.withLock { try? $0.answer(asked.method, place, (try? JSONValue(asked.data)) ?? .null) }
+        let body = answer?.body ?? .null
+        let text = body == .null ? "" : (try? body.data).map { String(decoding: $0, as: UTF8.self) } ?? ""
+        return .text(text, status: answer?.status ?? 500, ["Api-Version": "1.41"])
+    }
+}
+
+extension FakeComposeEngine.EngineState {
+    fileprivate mutating func answer(
+        _ method: String,
+        _ place: [String],
+        _ asked: JSONValue
+    ) throws -> (status: Int, body: JSONValue) {
+        switch (method, place.first ?? "", place.count) {
+        case ("GET", "_ping", _): return (200, .string("OK"))
+        case ("GET", "info", _): return (200, .object(["ID": .string("engine-1"), "NCPU": .integer(4)]))
+        case ("GET", "containers", _):
+            let all = try containers.sorted { $0.key < $1.key }.map { try Self.container($0.key, isRunning: $0.value) }
+            return (200, .array(all))
+        case ("POST", "containers", 3): return (turn(place[1], isOn: place[2] == "start"), .null)
+        case ("GET", "volumes", 1):
+            return (200, .object(["Volumes": .array(volumes.map { Self.volume($0.key, $0.value) })]))
+        case ("GET", "volumes", 2):
+            guard let labels = volumes[place[1]] else { return (404, .null) }
+            return (200, Self.volume(place[1], labels))
+        case ("POST", "volumes", _):
+            let name = asked["Name"].text
+            // One that is there stays as it is.
+            if volumes[name] == nil { volumes[name] = asked["Labels"].labels }
+            return (201, .null)
+        case ("DELETE", "volumes", 2): return (volumes.removeValue(forKey: place[1]) == nil ? 404 : 204, .null)
+        default: return (400, .null)
+        }
+    }
+
+    /// - Returns: 304 where it is so already.
+    private mutating func turn(_ id: String, isOn: Bool) -> Int {
+        if !isOn, endsFirst.contains(id) { containers[id] = false }
+        guard let isRunning = containers[id] else { return 404 }
+        if isRunning == isOn { return 304 }
+        containers[id] = isOn
+        if isOn { started.append(id) }
+        return 204
+    }
+
+    private static func container(_ id: String, isRunning: Bool) throws -> JSONValue {
+        try isRunning
+            ? ComposeHostFixtures.container(id, id)
+            : ComposeHostFixtures.container(id, id, status: "Exited (0) 3 seconds ago", state: "exited")
+    }
+
+    private static func volume(_ name: String, _ labels: [String: String]) -> JSONValue {
+        .object(["Name": .string(name), "Labels": .object(labels.mapValues { .string($0) })])
+    }
+}

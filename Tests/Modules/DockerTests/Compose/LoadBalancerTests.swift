@@ -1,0 +1,57 @@
+import BackendAPI
+import ClusterModel
+import Synchronization
+import Testing
+
+@testable import Docker
+
+struct LoadBalancerTests {
+    /// Has servers by these names, and takes an order for any other one without a word, as HAProxy does here.
+    private final class FakeLoadBalancer: LoadBalancer {
+        private let servers: Set<String>
+        let out = Mutex<[String]>([])
+
+        init(_ servers: Set<String>) { self.servers = servers }
+
+        func takeOut(_ host: String) async throws { out.withLock { $0.append(host) } }
+        func letGo(of host: String) async throws -> Bool {
+            out.withLock { $0.append("\(host) is shut") }
+            return true
+        }
+        func takeBack(_ host: String) async throws {}
+        func knowsAny(of hosts: [String]) async throws -> Bool { !servers.isDisjoint(with: hosts) }
+    }
+
+    @Test func `no host leaves a balancer that knows none of them, and the plan and doctor say so before`() async throws
+    {
+        let balancer = FakeLoadBalancer(["app1"])
+        try await FakeComposeEngine.serve(["web"], balancer: balancer) { engine, hosts async throws in
+            await #expect(throws: ClusterAPIError.self) { _ = try await hosts.cordon(node: "web-1", owner: "run-1") }
+            #expect(balancer.out.withLock { $0.isEmpty } && engine.world.withLock { $0.volumes.isEmpty })
+            #expect(
+                try await hosts.snapshot().notes.contains { "\($0)".contains("has no server for any of the hosts") }
+            )
+            let troubles = try await hosts.healthReport().troubles
+            #expect(troubles.contains { $0.fix.contains("balancer.servers") }, "\(troubles)")
+        }
+    }
+
+    @Test func `a host whose containers are stopped stays shut when its run is resumed`() async throws {
+        let balancer = FakeLoadBalancer(["web-1"])
+        try await FakeComposeEngine.serve(["web"], balancer: balancer) { _, hosts async throws in
+            _ = try await hosts.cordon(node: "web-1", owner: "run-1")
+            _ = try await hosts.evict(pod: PodID(namespace: "shop", name: "any"), uid: "web")
+            #expect(try await hosts.cordon(node: "web-1", owner: "run-1") == .alreadyOurs)
+            #expect(balancer.out.withLock { $0 } == ["web-1", "web-1 is shut", "web-1", "web-1 is shut"])
+        }
+    }
+
+    @Test func `a host leaves a balancer that knows some of them`() async throws {
+        let balancer = FakeLoadBalancer(["web-1"])
+        try await FakeComposeEngine.serve(["web"], balancer: balancer) { _, hosts async throws in
+            #expect(try await hosts.cordon(node: "web-1", owner: "run-1") == .cordoned)
+            #expect(balancer.out.withLock { $0 } == ["web-1"])
+            #expect(try await !hosts.healthReport().troubles.contains { $0.fix.contains("balancer.servers") })
+        }
+    }
+}

@@ -1,0 +1,40 @@
+import Foundation
+import Testing
+
+@testable import Docker
+
+struct DockerResponseTests {
+    private func answer(_ name: String) throws -> DockerResponse {
+        let cases = try RecordedSwarm.json("errors-services").elements
+        let found = try #require(cases.first { $0["case"].text.hasPrefix(name) })
+        let body = found["body"].text.isEmpty ? try found["body"].data : Data(found["body"].text.utf8)
+        return DockerResponse(status: Int(found["http_status"].count), body: body)
+    }
+
+    @Test func `a stale version is told from a server in trouble by its words`() throws {
+        let stale = try answer("service: stale version")
+        #expect(stale.status == 500)
+        #expect(stale.isConflict && stale.managersFault == nil)
+    }
+
+    @Test func `a worker sends to the next manager`() throws {
+        #expect(try answer("asked a worker").managersFault == .noManager)
+    }
+
+    @Test(arguments: ["service: constraint that cannot be parsed", "service: other mode", "service: unknown id"])
+    func `every manager would refuse a wrong request`(_ name: String) throws {
+        let answer = try answer(name)
+        #expect(answer.managersFault == nil && !answer.isConflict && !answer.isSuccess)
+        #expect(!answer.message.contains("rpc error"))
+    }
+
+    @Test(arguments: [
+        "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that too few managers are online.",
+        "rpc error: code = Unknown desc = context canceled",
+        "rpc error: code = DeadlineExceeded desc = context deadline exceeded",
+    ])
+    func `an election passes`(_ words: String) throws {
+        let body = try JSONValue.object(["message": .string(words)]).data
+        #expect(DockerResponse(status: 500, body: body).managersFault == .noLeader)
+    }
+}

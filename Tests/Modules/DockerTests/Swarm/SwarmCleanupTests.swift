@@ -1,0 +1,40 @@
+import Testing
+
+@testable import Docker
+
+/// What is looked after while a run follows its swarm.
+struct SwarmCleanupTests {
+    /// `web` was sent away from a host that has left the swarm since.
+    private func lent() throws -> SwarmState {
+        let spec = try TemporaryServiceChange.away(
+            RecordedSwarm.service("web").spec,
+            from: "gone",
+            for: "run-1",
+            by: .startFirst,
+            atOnce: 1
+        )
+        return try RecordedSwarm.state().changing("web") { $0 = spec }
+    }
+
+    @Test func `what was lent is taken back at a later look where new tasks start, and nobody waits for them`()
+        async throws
+    {
+        let seen = try lent()
+        let swarm = FakeSwarm(seen)
+        let (cluster, begin) = (swarm.cluster, swarm.now)
+        let web = try RecordedSwarm.service("web")
+        var task = try #require(seen.tasks.first { $0.service == web.id })
+        task.json["ID"] = .string("new")
+        task.json["NodeID"] = .string("elsewhere")
+        task.json["Status"]["State"] = .string("starting")
+        let new = task
+        swarm.change { $0.tasks.append(new) }
+        try await cluster.tend(seen)
+        #expect(swarm.now == begin)
+        #expect(swarm.state.services == seen.services)
+
+        swarm.change { $0.tasks.removeAll { $0.id == "new" } }
+        try await cluster.tend(seen)
+        #expect(swarm.state.service(web.id)?.spec == web.spec)
+    }
+}

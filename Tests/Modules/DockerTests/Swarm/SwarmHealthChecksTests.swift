@@ -1,0 +1,67 @@
+import BackendAPI
+import ClusterModel
+import Testing
+
+@testable import Docker
+
+/// What `evenkeel doctor` says of a swarm.
+struct SwarmHealthChecksTests {
+    private func troubles(_ state: SwarmState, isTaken: Bool = false) -> [HealthProblem] {
+        SwarmHealthChecks(state, nodes: SwarmSnapshotBuilder(state).cluster().nodes, isTaken: isTaken).all
+    }
+
+    private func checks(_ state: SwarmState, isTaken: Bool = false) -> [String] {
+        troubles(state, isTaken: isTaken).map { "\($0.severity.rawValue) \($0.check) \($0.subject)" }
+    }
+
+    /// A host of the recorded swarm, changed.
+    private func state(_ host: String, _ change: (inout JSONValue) -> Void) throws -> SwarmState {
+        var state = try RecordedSwarm.state()
+        for index in state.nodes.indices where state.nodes[index].hostName == host { change(&state.nodes[index].json) }
+        return state
+    }
+
+    @Test func `nothing is wrong with a swarm that is well`() throws {
+        #expect(try checks(RecordedSwarm.state()).isEmpty)
+    }
+
+    @Test func `the last manager that may fail is told of, and how to replace it`() throws {
+        let state = try state("m2") { $0["ManagerStatus"]["Reachability"] = .string("unreachable") }
+        let trouble = try #require(troubles(state).first)
+        #expect(trouble.severity == .broken && trouble.subject == "m2")
+        #expect(trouble.fix.contains("evenkeel plan replace m2"))
+    }
+
+    @Test func `two managers bear no failure`() throws {
+        var state = try RecordedSwarm.state()
+        state.nodes.removeAll { $0.hostName == "m3" }
+        #expect(checks(state).first == "warning managers ")
+    }
+
+    @Test func `what a run has left is told of, unless it is still at work`() throws {
+        let state = try state("w1") { host in
+            host["Spec"]["Availability"] = .string("drain")
+            host["Spec"]["Labels"][SwarmNode.ownerLabel] = .string("run-1")
+        }
+        #expect(checks(state) == ["warning left-behind w1"])
+        #expect(checks(state, isTaken: true).isEmpty)
+    }
+
+    @Test func `a host that somebody has closed is told of`() throws {
+        let state = try state("w1") { $0["Spec"]["Availability"] = .string("pause") }
+        #expect(checks(state) == ["note closed-host w1"])
+    }
+
+    @Test func `a service lacks tasks, or has them all on one host`() throws {
+        var state = try RecordedSwarm.state()
+        let web = try RecordedSwarm.service("web")
+        let places = state.tasks.filter { $0.service == web.id && $0.isLive }
+        state.tasks.removeAll { $0.id == places[0].id }
+        #expect(checks(state) == ["broken missing-tasks web"])
+        state = try RecordedSwarm.state()
+        for index in state.tasks.indices where state.tasks[index].service == web.id {
+            state.tasks[index].json["NodeID"] = .string(places[0].node ?? "")
+        }
+        #expect(checks(state) == ["warning crowded-service web"])
+    }
+}

@@ -1,0 +1,118 @@
+import BackendAPI
+import ClusterModel
+import Foundation
+import Planning
+import Synchronization
+import Testing
+
+@testable import Docker
+
+/// Jobs: services whose tasks end.
+struct SwarmJobTests {
+    /// What `docker service create --mode replicated-job` makes, or `--mode global-job`, with one task.
+    private func swarm(_ mode: String = "ReplicatedJob", on host: String = "w1") throws -> SwarmState {
+        var state = try RecordedSwarm.state()
+        let node = try #require(state.node(named: host)).id
+        let service = #"{"ID": "s-nightly", "Spec": {"Name": "nightly", "Mode": {"\#(mode)": {}}, "TaskTemplate": {}}}"#
+        let task = """
+            {"ID": "t-nightly", "ServiceID": "s-nightly", "NodeID": "\(node)", "DesiredState": "complete",
+             "Status": {"State": "running", "ContainerStatus": {"ContainerID": "c-nightly"}}}
+            """
+        state.services.append(SwarmService(json: try JSONValue(Data(service.utf8))))
+        state.tasks.append(SwarmTask(json: try JSONValue(Data(task.utf8))))
+        return state
+    }
+
+    private func plan(_ state: SwarmState, jobs: JobPolicy) -> Plan {
+        Planner(
+            cluster: SwarmSnapshotBuilder(state).cluster(),
+            policy: MaintenancePolicy(jobs: jobs),
+            campaign: PlanRequest(purpose: .service),
+            createdAt: Instant(milliseconds: 0)
+        ).plan()
+    }
+
+    private func moves(_ plan: Plan) -> [String] {
+        plan.waves.flatMap(\.moves).map(\.pod.name).filter { $0.hasPrefix("nightly") }
+    }
+
+    @Test(arguments: ["ReplicatedJob", "GlobalJob"]) func `the task of a job that runs is moved by the plan`(
+        _ mode: String
+    ) throws {
+        #expect(moves(plan(try swarm(mode), jobs: .evict)) == ["nightly.w1.t-nightl"])
+    }
+
+    @Test func `a job that may never be stopped keeps its host from the plan`() throws {
+        let plan = plan(try swarm(), jobs: .never)
+        #expect(!plan.waves.flatMap(\.nodes).contains("w1"))
+        #expect(plan.findings.contains { $0.rule == .jobRunning && $0.pod?.name.hasPrefix("nightly") == true })
+    }
+
+    @Test func `a job that is not begun anew is only moved where the drain waits for it`() throws {
+        let state = try swarm().changing("nightly") {
+            $0["TaskTemplate"]["RestartPolicy"]["Condition"] = .string("none")
+        }
+        #expect(moves(plan(state, jobs: .evict)).isEmpty)
+        #expect(moves(plan(state, jobs: .wait(upTo: .seconds(60)))).count == 1)
+    }
+
+    /// It has the host's name already, and starts once that takes tasks again.
+    @Test func `what waits for its own host does not keep that from being empty`() throws {
+        var state = try swarm("GlobalJob")
+        state.tasks[state.tasks.count - 1].json["Status"]["State"] = .string("pending")
+        #expect(SwarmSnapshotBuilder(state).cluster().pods.first { $0.id.name.hasPrefix("nightly") }?.node == nil)
+    }
+
+    @Test func `a job is stopped on its host, as no manager can do it`() async throws {
+        var state = try swarm()
+        state.pause("w1")
+        let (swarm, engines) = (FakeSwarm(state), FakeHostContainerControl())
+        let cluster = SwarmCluster(swarm, engines: engines, time: swarm.time)
+        let pod = PodID(namespace: "default", name: "nightly")
+        #expect(try await cluster.evict(pod: pod, uid: "t-nightly") == .admitted)
+        #expect(engines.stopped == ["c-nightly on w1"])
+        // An update would run the whole job again.
+        #expect(swarm.state.services == state.services)
+    }
+
+    @Test func `a service that goes down with the host serves on until the job there has ended`() async throws {
+        var state = try swarm().changing("web") { spec in
+            spec["Mode"] = .object(["Replicated": .object(["Replicas": .integer(1)])])
+            spec["Labels"][TaskMoveStrategy.label] = .string("stay")
+        }
+        state.pause("w1")
+        let (host, web) = (
+            try #require(state.node(named: "w1")), try #require(state.services.first { $0.name == "web" })
+        )
+        // The only one of its service, and nothing else is there but the job.
+        state.tasks.removeAll { $0.service != "s-nightly" && ($0.service != web.id || $0.slot != 1) }
+        state.tasks[0].json["NodeID"] = .string(host.id)
+        let swarm = FakeSwarm(state)
+        let pod = PodID(namespace: "default", name: "web")
+        let refusal = try await swarm.cluster.evict(pod: pod, uid: state.tasks[0].id)
+        #expect(refusal == .budgetSpent(message: "web stays until the job nightly has ended on w1"))
+        #expect(swarm.state.nodes == state.nodes)
+
+        swarm.change { $0.tasks.removeAll { $0.service == "s-nightly" } }
+        #expect(try await swarm.cluster.evict(pod: pod, uid: state.tasks[0].id) == .admitted)
+    }
+}
+
+/// Writes down what it is told to stop.
+private final class FakeHostContainerControl: HostContainerStopper {
+    private let containers = Mutex<[String]>([])
+    var stopped: [String] { containers.withLock(\.self) }
+
+    func stop(_ container: String, on host: String, address: String?) async throws {
+        containers.withLock { $0.append("\(container) on \(host)") }
+    }
+}
+
+extension SwarmState {
+    /// As a run has it that has the host.
+    fileprivate mutating func pause(_ name: String) {
+        for index in nodes.indices where nodes[index].hostName == name {
+            nodes[index].json["Spec"] = nodes[index].spec(.pause, owner: "run-1")
+        }
+    }
+}

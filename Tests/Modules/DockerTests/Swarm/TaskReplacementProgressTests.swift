@@ -1,0 +1,60 @@
+import Testing
+
+@testable import Docker
+
+struct TaskReplacementProgressTests {
+    /// A task of the first replica.
+    private func task(_ host: String?, _ state: String, wanted: String = "running", slot: Int64 = 1) -> SwarmTask {
+        SwarmTask(
+            json: .object([
+                "ID": .string("\(host ?? "-") \(state)"), "Slot": .integer(slot), "NodeID": .string(host ?? ""),
+                "Status": .object(["State": .string(state)]), "DesiredState": .string(wanted),
+            ])
+        )
+    }
+
+    @Test func `while a new task starts, nobody may write`() {
+        let succession = TaskReplacementProgress([task("w1", "running"), task("w2", "starting")], from: "w1")
+        #expect(succession.isOpen && succession.isRisky)
+    }
+
+    @Test func `a task that has failed waits for its next try, and then a move can be taken back`() {
+        let succession = TaskReplacementProgress(
+            [task("w1", "running"), task("w2", "ready", wanted: "ready")],
+            from: "w1"
+        )
+        #expect(succession.isOpen && !succession.isRisky)
+    }
+
+    @Test func `a task without a place is withdrawn before one that runs`() {
+        let succession = TaskReplacementProgress([task("w1", "running"), task(nil, "pending")], from: "w1")
+        #expect(succession.isOpen && !succession.isRisky)
+    }
+
+    @Test(
+        arguments: [
+            [("w2", "running", 1)], [("w2", "starting", 2)], [],
+        ] as [[(String, String, Int64)]]
+    )
+    func `a healthy successor, another replica, or nobody is no risk`(others: [(String, String, Int64)]) {
+        let tasks = others.map { task($0.0, $0.1, slot: $0.2) }
+        let succession = TaskReplacementProgress([task("w1", "running")] + tasks, from: "w1")
+        #expect(!succession.isOpen && !succession.isRisky)
+    }
+
+    @Test func `a new task counts on every host but the one that is to be left`() {
+        let tasks = [
+            task("w1", "running"), task("w2", "starting", slot: 2), task("w3", "ready", wanted: "ready", slot: 3),
+        ]
+        #expect(TaskReplacementProgress.isStarting(tasks, besides: "w1"))
+        #expect(!TaskReplacementProgress.isStarting(tasks, besides: "w2"))
+    }
+
+    @Test func `what is lent for one host is not taken back while another one is left`() {
+        let gone = [task("w3", "running")]
+        #expect(
+            TaskReplacementProgress.isRisky(gone + [task("w2", "running", slot: 2), task("w4", "starting", slot: 2)])
+        )
+        #expect(!TaskReplacementProgress.isRisky(gone + [task("w4", "starting", slot: 2)]))
+    }
+}

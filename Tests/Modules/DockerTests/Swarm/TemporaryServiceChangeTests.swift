@@ -1,0 +1,72 @@
+import Testing
+
+@testable import Docker
+
+struct TemporaryServiceChangeTests {
+    private static let names = ["pinned", "wk", "web"]
+
+    private func lent(_ spec: JSONValue, for host: String) throws -> JSONValue {
+        try TemporaryServiceChange.away(spec, from: host, for: "run-1", by: .startFirst, atOnce: 1)
+    }
+
+    @Test(arguments: names)
+    func `a service is as it was once all is given back, in whichever order`(_ name: String) throws {
+        let spec = try RecordedSwarm.service(name).spec
+        let both = try lent(try lent(spec, for: "one"), for: "two")
+        for order in [["one", "two"], ["two", "one"]] {
+            var given = both
+            for host in order {
+                given = try #require(
+                    try TemporaryServiceChange.givenBack(given, TemporaryServiceChange.awayLabel, host)
+                )
+            }
+            #expect(given == spec)
+        }
+    }
+
+    @Test func `its own way of updates comes back`() throws {
+        var spec = try RecordedSwarm.service("web").spec
+        spec["UpdateConfig"] = .object(["Parallelism": .integer(2), "MaxFailureRatio": .number(0.1)])
+        let lent = try lent(spec, for: "one")
+        #expect(lent["UpdateConfig"]["Order"] == .string("start-first"))
+        #expect(try TemporaryServiceChange.givenBack(lent, TemporaryServiceChange.awayLabel, "one") == spec)
+    }
+
+    @Test func `only what is noted is given back`() throws {
+        let spec = try RecordedSwarm.service("pinned").spec
+        #expect(try TemporaryServiceChange.givenBack(spec, TemporaryServiceChange.awayLabel, "one") == nil)
+        let lent = try lent(spec, for: "one")
+        #expect(try TemporaryServiceChange.givenBack(lent, TemporaryServiceChange.homeLabel, "one") == nil)
+        #expect(TemporaryServiceChange.hosts(TemporaryServiceChange.awayLabel, on: lent) == ["one": "run-1"])
+        #expect(lent["TaskTemplate"]["Placement"]["Constraints"].texts == ["node.labels.zone==a", "node.id!=one"])
+    }
+
+    @Test func `a task that is to come back may start nowhere else`() throws {
+        let spec = try RecordedSwarm.service("web").spec
+        let lent = try TemporaryServiceChange.home(spec, on: "one", for: "run-1")
+        #expect(lent["TaskTemplate"]["Placement"]["Constraints"].texts == ["node.id==one"])
+        #expect(try TemporaryServiceChange.givenBack(lent, TemporaryServiceChange.homeLabel, "one") == spec)
+    }
+
+    @Test func `what was lent for a host that is gone is due`() throws {
+        let state = try RecordedSwarm.state()
+        let web = try RecordedSwarm.service("web")
+        let present = try #require(state.nodes.first).id
+        var service = web
+        service.json["Spec"] = try lent(try lent(web.spec, for: "gone"), for: present)
+        #expect(state.dueLoans(of: service).map { $0.host } == ["gone"])
+        #expect(state.dueLoans(of: web).isEmpty)
+    }
+
+    @Test func `an object goes back as it came, but for what was changed`() throws {
+        let service = try RecordedSwarm.json("service-before-move")
+        let text = try service.data
+        #expect(try JSONValue(text) == service)
+        var numbers = JSONValue.object(["large": .unsigned(.max), "share": .number(0.1), "flag": .bool(true)])
+        let written = try numbers.data
+        #expect(try JSONValue(written) == numbers)
+        numbers["flag"] = .null
+        let less = String(decoding: try numbers.data, as: UTF8.self)
+        #expect(less == #"{"large":18446744073709551615,"share":0.1}"#)
+    }
+}

@@ -1,0 +1,294 @@
+import BackendAPI
+import ClusterModel
+import Planning
+import Rollout
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import ECS
+@testable import FakeECS
+
+struct ECSMaintenanceTests {
+    private static let hosts = ["i-1", "i-2", "i-3"].map { FakeECS.FakeInstance(name: $0) }
+    private static let shop = [
+        FakeECS.Service(name: "web", desired: 4), FakeECS.Service(name: "tool", desired: 1),
+        FakeECS.Service(name: "worker", desired: 4, least: 50, most: 100),
+        FakeECS.Service(name: "agent", desired: 3, isDaemon: true),
+    ]
+
+    private func fewest(_ night: ECSRunHarness, _ service: String) -> Int {
+        night.practice.world.withLock { world in world.services.first { $0.name == service }?.fewest ?? 0 }
+    }
+
+    private func isWhole(_ night: ECSRunHarness) -> Bool {
+        night.practice.world.withLock { world in
+            world.hosts.allSatisfy { $0.status == "ACTIVE" && $0.attributes.isEmpty } && world.tags.isEmpty
+        }
+    }
+
+    @Test func `every host is serviced, and no service has less than its limits say`() throws {
+        let night = ECSRunHarness(Self.hosts, Self.shop)
+        let plan = try #require(try night.plan())
+        #expect(plan.obstacles.isEmpty && plan.nodes.count == 3)
+        #expect(try night.run(plan) == .finished)
+        #expect(night.served.withLock { $0.sorted() } == ["i-1", "i-2", "i-3"])
+        #expect(fewest(night, "web") == 4 && fewest(night, "tool") == 1 && fewest(night, "worker") == 2)
+        #expect(isWhole(night))
+    }
+
+    /// The developer guide rounds the least number up, and the greatest down.
+    @Test(arguments: [(4, 50, 100, 2), (4, 100, 200, 4), (3, 34, 100, 2), (3, 100, 134, 3)])
+    func `a service keeps what its percentages say, rounded as ECS does`(
+        _ desired: Int,
+        _ least: Int,
+        _ most: Int,
+        _ fewest: Int
+    ) throws {
+        let service = FakeECS.Service(name: "x", desired: desired, least: least, most: most)
+        let night = ECSRunHarness(Self.hosts, [service])
+        let plan = try #require(try night.plan())
+        #expect(plan.obstacles.isEmpty, "\(plan.findings)")
+        #expect(try night.run(plan) == .finished)
+        #expect(self.fewest(night, "x") == fewest)
+    }
+
+    @Test(arguments: 1...TestThoroughness.cases(1, of: 40))
+    func `a run that is ended again and again services each host once, and leaves nothing behind`(_ seed: Int) throws {
+        let night = ECSRunHarness(Self.hosts, Self.shop)
+        let plan = try #require(try night.plan())
+        let pauses = (0..<5).map { Duration.seconds((seed * 37 + $0 * 61) % 150 + 3) }
+        #expect(try night.run(plan, killedAfter: pauses) == .finished)
+        #expect(Set(night.served.withLock { $0 }) == ["i-1", "i-2", "i-3"])
+        #expect(fewest(night, "web") == 4 && fewest(night, "tool") == 1)
+        #expect(isWhole(night))
+    }
+
+    @Test func `AWS asks to wait, and is waited for`() throws {
+        let night = ECSRunHarness(Self.hosts, Self.shop)
+        night.practice.world.withLock { $0.throttles = 5 }
+        let plan = try #require(try night.plan())
+        #expect(try night.run(plan) == .finished)
+        #expect(isWhole(night))
+    }
+
+    @Test func `a host that its group has replaced meanwhile is skipped`() throws {
+        let night = ECSRunHarness(Self.hosts + [FakeECS.FakeInstance(name: "i-4")], Self.shop)
+        let plan = try #require(try night.plan())
+        night.practice.world.withLock { world in
+            world.hosts.removeAll { $0.name == "i-4" }
+            world.tasks.removeAll { $0.host == "i-4" }
+            world.hosts.append(FakeECS.FakeInstance(name: "i-5"))
+        }
+        #expect(try night.run(plan) == .finished)
+        #expect(night.served.withLock { $0.sorted() } == ["i-1", "i-2", "i-3"])
+    }
+
+    @Test(arguments: [
+        (FakeECS.Service(name: "x", desired: 1, most: 150), "wants at least 1 and at most 1 of its 1 tasks"),
+        (FakeECS.Service(name: "x", desired: 4, most: 100), "wants at least 4 and at most 4 of its 4 tasks"),
+        (FakeECS.Service(name: "x", desired: 2, isDeploying: true), "a deployment of x is under way"),
+        (FakeECS.Service(name: "x", desired: 2, hasFailed: true), "the last deployment of x has failed"),
+    ])
+    func `a drain that would never end is told before anything is touched`(
+        _ service: FakeECS.Service,
+        _ words: String
+    ) throws {
+        let night = ECSRunHarness(Self.hosts, [service])
+        let plan = try #require(try night.plan())
+        #expect(plan.obstacles.contains { $0.message.contains(words) }, "\(plan.findings)")
+    }
+
+    @Test func `no waiver is offered for a service whose tasks ECS never lets go`() throws {
+        let night = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "x", desired: 1, most: 150)])
+        let plan = try #require(try night.plan())
+        #expect(plan.obstacles.map(\.rule) == [.evictionForbidden])
+        #expect(plan.obstacles.first?.subject == nil)
+    }
+
+    @Test func `tasks that take the same port of each host have nowhere to go`() throws {
+        let night = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "edge", desired: 3, port: 80)])
+        let plan = try #require(try night.plan())
+        #expect(plan.nodes.isEmpty)
+        #expect(plan.obstacles.contains { $0.rule == .hostPort }, "\(plan.findings)")
+    }
+
+    /// A c5.large has three network interfaces, and one of them is its own.
+    private static func network(of count: Int, tasks: Int, _ attributes: [String: String]) -> ECSRunHarness {
+        let hosts = (1...count).map { FakeECS.FakeInstance(name: "i-\($0)", attributes: attributes, interfaces: 2) }
+        return ECSRunHarness(hosts, [FakeECS.Service(name: "web", desired: tasks, usesInterfaces: true)])
+    }
+
+    @Test func `tasks with a network interface of their own move where one is free`() throws {
+        let night = Self.network(of: 3, tasks: 4, ["ecs.instance-type": "c5.large"])
+        let plan = try #require(try night.plan())
+        #expect(plan.nodes.count == 3 && plan.obstacles.isEmpty, "\(plan.findings)")
+        #expect(try night.run(plan) == .finished)
+        #expect(fewest(night, "web") == 4)
+    }
+
+    @Test func `tasks with a network interface of their own stay where no other host has one left`() throws {
+        let night = Self.network(of: 3, tasks: 6, ["ecs.instance-type": "c5.large"])
+        let plan = try #require(try night.plan())
+        #expect(plan.nodes.isEmpty)
+        #expect(plan.obstacles.contains { $0.rule == .noRoom && $0.message.contains("1 ENI") }, "\(plan.findings)")
+    }
+
+    @Test func `of a host of unknown type only what it runs is known to fit, unless a person says more`() throws {
+        let type = ["ecs.instance-type": "q1.large"]
+        let plan = try #require(try Self.network(of: 3, tasks: 3, type).plan())
+        #expect(plan.nodes.isEmpty)
+        #expect(plan.findings.contains { $0.fix.contains("evenkeel.awsvpc-tasks") }, "\(plan.findings)")
+
+        let known = type.merging(["evenkeel.awsvpc-tasks": "2"]) { $1 }
+        let other = try #require(try Self.network(of: 3, tasks: 3, known).plan())
+        #expect(other.nodes.count == 3 && other.obstacles.isEmpty, "\(other.findings)")
+    }
+
+    @Test func `tasks move only to hosts that have what their definition asks for`() throws {
+        var hosts = Self.hosts
+        for index in 0..<2 { hosts[index].attributes = ["ecs.capability.efs": "1"] }
+        hosts[2].attributes = ["ecs.capability.external": "1"]
+        let needy = FakeECS.Service(name: "files", desired: 1, cpu: 3000, needs: ["ecs.capability.efs"])
+        let inCloud = FakeECS.Service(name: "web", desired: 1, cpu: 3000, launchType: "EC2")
+        // Each fills one of the two hosts that will do, and the third one would have room.
+        let plan = try #require(try ECSRunHarness(hosts, [needy, inCloud]).plan())
+        #expect(plan.nodes == ["i-3"], "\(plan.findings)")
+    }
+
+    @Test func `a host that is registered twice is the one that has an agent`() throws {
+        let old = FakeECS.FakeInstance(name: "i-2", isConnected: false, registration: "-old")
+        let night = ECSRunHarness(Self.hosts + [old], Self.shop)
+        let plan = try #require(try night.plan())
+        #expect(plan.obstacles.isEmpty && plan.nodes.sorted() == ["i-1", "i-2", "i-3"], "\(plan.findings)")
+        #expect(try night.run(plan) == .finished)
+    }
+
+    @Test func `a host that could not be registered takes no tasks`() throws {
+        var hosts = Array(Self.hosts.prefix(2))
+        hosts[1].status = "REGISTRATION_FAILED"
+        let plan = try #require(try ECSRunHarness(hosts, [FakeECS.Service(name: "web", desired: 1)]).plan())
+        #expect(plan.nodes.isEmpty, "\(plan.findings)")
+    }
+
+    /// ECS rounds the healthy tasks up, and the greatest number down.
+    @Test(arguments: [
+        (1, 50, 150, 200, 0, "200 or more, or its minimumHealthyPercent to 0, which stops its only task"),
+        (2, 51, 149, 150, 50, "150 or more, or its minimumHealthyPercent to 50 or less"),
+        (3, 90, 133, 134, 66, "134 or more, or its minimumHealthyPercent to 66 or less"),
+    ])
+    func `a service whose tasks can never leave is told percentages with which they do`(
+        _ desired: Int,
+        _ least: Int,
+        _ most: Int,
+        _ enough: Int,
+        _ few: Int,
+        _ fix: String
+    ) throws {
+        func plan(_ least: Int, _ most: Int) throws -> Plan {
+            let web = FakeECS.Service(name: "web", desired: desired, least: least, most: most)
+            return try #require(try ECSRunHarness(Self.hosts, [web]).plan())
+        }
+        let stuck = try plan(least, most)
+        #expect(stuck.obstacles.contains { $0.fix.contains("set its maximumPercent to \(fix)") }, "\(stuck.obstacles)")
+        for change in [(least, enough), (few, most)] { #expect(try plan(change.0, change.1).obstacles.isEmpty) }
+    }
+
+    @Test func `the plan warns of a group that ends empty hosts`() throws {
+        var hosts = Self.hosts
+        hosts[0].provider = "spot"
+        let plan = try #require(try ECSRunHarness(hosts, Self.shop).plan())
+        #expect(plan.findings.contains { $0.message.contains("the capacity provider spot") }, "\(plan.findings)")
+    }
+
+    @Test func `hosts of Managed Instances are left to AWS, however many capacity providers there are`() throws {
+        var hosts = (1...12).map { FakeECS.FakeInstance(name: "i-\($0)") }
+        for index in hosts.indices { hosts[index].provider = "group-\(index)" }
+        hosts[11].provider = "managed"
+        let plan = try #require(try ECSRunHarness(hosts, []).plan())
+        #expect(plan.obstacles.map(\.node) == ["i-12"], "\(plan.obstacles)")
+    }
+
+    @Test func `a task without a service is waited for, or waived`() throws {
+        let night = ECSRunHarness(Self.hosts, Self.shop)
+        night.practice.world.withLock { $0.start(nil, on: "i-2") }
+        let plan = try #require(try night.plan())
+        #expect(plan.nodes.sorted() == ["i-1", "i-3"])
+        #expect(plan.obstacles.map(\.rule) == [.barePod])
+        let texts = plan.findings.flatMap { [$0.message, $0.fix] }
+        #expect(kubernetesWords(in: texts).isEmpty, "\(texts)")
+    }
+
+    @Test func `a host that somebody else drains is left to them`() throws {
+        let night = ECSRunHarness(Self.hosts, Self.shop)
+        night.practice.world.withLock { $0.hosts[0].status = "DRAINING" }
+        let plan = try #require(try night.plan())
+        #expect(!plan.nodes.contains("i-1"))
+        #expect(plan.obstacles.contains { $0.node == "i-1" && $0.rule == .foreignCordon })
+    }
+
+    @Test(
+        arguments: [("run-1", ["DRAINING", "ACTIVE", "DRAINING"]), ("kim@desk", ["DRAINING", "ACTIVE", "ACTIVE"])]
+            as [(String, [String])]
+    )
+    func `the hosts of a run leave together, and those of a person one by one`(
+        _ owner: String,
+        _ expected: [String]
+    ) throws {
+        let night = ECSRunHarness(Self.hosts, Self.shop)
+        let states = try night.play { () -> [String] in
+            let cluster = try await night.connect()
+            _ = try await cluster.acquireLease(holder: "run-1 (kim@desk)", duration: .seconds(30))
+            for node in ["i-1", "i-3"] { _ = try await cluster.cordon(node: node, owner: owner) }
+            let seen = try await cluster.snapshot()
+            let pod = try #require(seen.pods.first { $0.node == "i-1" })
+            _ = try await cluster.evict(pod: pod.id, uid: pod.uid)
+            return night.practice.world.withLock { $0.hosts.map(\.status) }
+        }
+        #expect(states == expected)
+    }
+
+    @Test func `a host that somebody else drains can be emptied with a waiver`() throws {
+        let night = ECSRunHarness(Self.hosts, Self.shop)
+        let outcome = try night.play { () -> EvictionOutcome in
+            let cluster = try await night.connect()
+            let seen = try await cluster.snapshot()
+            let pod = try #require(seen.pods.first { $0.node == "i-1" })
+            night.practice.world.withLock { $0.hosts[0].status = "DRAINING" }
+            return try await cluster.evict(pod: pod.id, uid: pod.uid)
+        }
+        #expect(outcome == .admitted)
+    }
+
+    @Test func `a host with nothing but tasks of its own is closed by a drain, too`() throws {
+        let night = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "agent", desired: 3, isDaemon: true)])
+        #expect(try night.drain("i-1") == .finished)
+        let states = night.practice.world.withLock { $0.hosts.map(\.status) }
+        #expect(states == ["DRAINING", "ACTIVE", "ACTIVE"])
+        let left = night.practice.world.withLock { world in world.tasks.count { $0.host == "i-1" && $0.isLive } }
+        #expect(left == 0)
+    }
+
+    @Test(arguments: BackendContract.allCases)
+    func `a cluster keeps the contract of all backends`(rule: BackendContract) async throws {
+        let (night, time) = (ECSRunHarness(Self.hosts, Self.shop), AutoAdvancingClock(at: ECSRunHarness.start))
+        let (one, other) = (try await night.connect(time: time), try await night.connect(time: time))
+        try await rule.hold(at: BackendContract.ClientPair(one, other, node: "i-1", time: time))
+    }
+
+    @Test(arguments: [
+        ("ClusterNotFoundException", "there is no such ECS cluster in x"),
+        ("AccessDeniedException", "AWS does not allow ecs:ListContainerInstances"),
+        ("ExpiredTokenException", "AWS does not take the credentials"),
+    ])
+    func `what AWS refuses is told in one line`(_ type: String, _ words: String) throws {
+        let night = ECSRunHarness(Self.hosts, Self.shop)
+        night.practice.world.withLock { $0.refusal = (400, type) }
+        do {
+            _ = try night.plan()
+            Issue.record("nothing was refused")
+        } catch let error as ClusterAPIError {
+            #expect("\(error)".hasPrefix(words) && !"\(error)".contains("\n"), "\(error)")
+        }
+    }
+}

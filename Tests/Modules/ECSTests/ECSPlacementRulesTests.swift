@@ -1,0 +1,64 @@
+import ClusterModel
+import Testing
+
+@testable import ECS
+
+struct ECSPlacementRulesTests {
+    private static let host = ContainerInstance(
+        containerInstanceArn: "arn:1",
+        ec2InstanceId: "i-1",
+        status: "ACTIVE",
+        attributes: [
+            ECSAttribute(name: "ecs.instance-type", value: "t2.small"),
+            ECSAttribute(name: "stack", value: "production"),
+            ECSAttribute(name: "ssd"),
+        ],
+        versionInfo: ContainerInstance.VersionInfo(agentVersion: "1.75.10")
+    )
+
+    @Test(
+        arguments: [
+            ("attribute:ecs.instance-type == t2.small", true), ("attribute:ecs.instance-type=~t2.*", true),
+            ("attribute:ecs.instance-type =~ g2.*", false), ("attribute:stack in [production, test]", true),
+            ("attribute:stack !in [production]", false), ("attribute:ssd exists", true),
+            ("attribute:gpu exists", false),
+            ("attribute:gpu !exists", true), ("attribute:gpu != yes", true),
+            ("attribute:stack == prod or attribute:ssd exists", true),
+            ("not(attribute:ssd exists) and attribute:x == 1", false),
+            ("agentVersion >= 1.9.0", true), ("agentVersion < 1.9.0", false),
+            ("attribute:stack == \"production\" && !(attribute:gpu exists)", true),
+            // What changes with every task is of no weight where the rest decides.
+            ("task:group == service:web", nil), ("task:group == service:web and attribute:gpu exists", false),
+            ("attribute:stack", nil), ("attribute:stack == ", nil), ("(attribute:ssd exists", nil),
+        ] as [(String, Bool?)]
+    )
+    func `an expression is judged as ECS does, or not at all`(_ text: String, _ holds: Bool?) {
+        #expect(PlacementExpression(text).holds(for: Self.host) == holds)
+    }
+
+    @Test func `services of a capacity provider stay on its hosts`() {
+        var other = Self.host
+        (other.ec2InstanceId, other.capacityProviderName) = ("i-2", "spot")
+        let choice = ECSPlacementRules([Self.host, other]).choice([], providers: ["spot"])
+        #expect(choice.affinity.first?.matchFields.first?.values == ["i-2"] && choice.unknown.isEmpty)
+    }
+
+    /// From the developer guide's table of instance types.
+    @Test(
+        arguments: [
+            ("c5.large", false, 2), ("c5.large", true, 10), ("m5.xlarge", false, 3), ("m6g.2xlarge", true, 40),
+            ("r7g.medium", false, 1), ("r5.16xlarge", false, 14), ("t3.medium", false, 2), ("t3a.small", false, 1),
+            // Nothing dependable is known of these.
+            ("m7i-flex.large", true, nil), ("g5.xlarge", true, nil), ("q1.large", false, nil),
+        ] as [(String, Bool, Int64?)]
+    )
+    func `a host takes as many network interfaces as its type allows`(_ type: String, _ hasTrunk: Bool, _ limit: Int64?)
+    {
+        var host = Self.host
+        host.attributes = [ECSAttribute(name: "ecs.instance-type", value: type)]
+        if hasTrunk { host.attributes?.append(ECSAttribute(name: "ecs.awsvpc-trunk-id", value: "eni-1")) }
+        let interfaces = NetworkInterfaceLimits(seen: [:])
+        #expect(interfaces.isUnknown(host) == (limit == nil))
+        #expect(interfaces.limit(of: host) == limit ?? 0)
+    }
+}

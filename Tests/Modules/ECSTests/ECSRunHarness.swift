@@ -1,0 +1,194 @@
+import BackendAPI
+import ClusterModel
+import Config
+import Execution
+import Foundation
+import Planning
+import Rollout
+import Simulation
+import Support
+import Synchronization
+
+@testable import ECS
+@testable import FakeECS
+
+/// A whole campaign over a practice ECS in virtual time, by the production runner.
+final class ECSRunHarness: Sendable {
+    static let start = Instant(milliseconds: 1_780_000_000_000)
+
+    let practice: FakeECS
+    let stage = VirtualTimeExecutor(at: start)
+    private let journal = InMemoryRunJournal()
+    let served = Mutex<[String]>([])
+
+    init(_ hosts: [FakeECS.FakeInstance], _ services: [FakeECS.Service]) {
+        practice = FakeECS(at: Self.start, hosts: hosts, services: services)
+    }
+
+    func connect(time: (any WallClock)? = nil) async throws -> ECSCluster {
+        let time = time ?? stage
+        let keys = ["AWS_ACCESS_KEY_ID": "AKID", "AWS_SECRET_ACCESS_KEY": "secret"]
+        let identity = AWSCredentialProvider(
+            environment: keys,
+            profile: nil,
+            isChosen: false,
+            carrier: practice,
+            time: time,
+            program: { _ in throw ClusterAPIError.refused("no program") }
+        )
+        guard let endpoint = URL(string: "https://ecs.example") else { throw ClusterAPIError.refused("no URL") }
+        let api = ECSAPI(endpoint: endpoint, region: "x", identity: identity, carrier: practice, time: time)
+        return try await ECSCluster.connect(to: "shop", by: api, time: time)
+    }
+
+    /// Plays `body` until it ends; nil where it never would.
+    func play<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) throws -> Value? {
+        try stage.play(body, pass: { self.practice.pass(to: $0) })?.get()
+    }
+
+    func plan(_ policy: MaintenancePolicy = MaintenancePolicy(maxOut: .count(1), defaultBudget: nil)) throws -> Plan? {
+        try play {
+            let cluster = try await self.connect().snapshot()
+            return Planner(
+                cluster: cluster,
+                policy: policy,
+                campaign: PlanRequest(purpose: .service),
+                createdAt: Self.start
+            ).plan()
+        }
+    }
+
+    /// Carries the plan out, with a new process after each of these times.
+    func run(_ plan: Plan, killedAfter pauses: [Duration] = []) throws -> RunConclusion? {
+        for pause in pauses {
+            let end = try play { try await self.runUntil(self.stage.now + pause, plan) }
+            if let end, let conclusion = end { return conclusion }
+        }
+        return try play { try await self.campaign(plan).run() }
+    }
+
+    /// Empties a host by hand.
+    func drain(_ node: String) throws -> RunConclusion? {
+        try play {
+            let cluster = try await self.connect()
+            let plan = Planner(
+                cluster: try await cluster.snapshot(),
+                policy: MaintenancePolicy(maxOut: .count(1), defaultBudget: nil),
+                campaign: PlanRequest(purpose: .replace(node: node, with: nil), awaitsUncordon: true),
+                createdAt: Self.start
+            ).plan()
+            let record = try RunRecord(
+                drainOf: node,
+                plan,
+                cluster: "shop",
+                by: "kim@desk",
+                process: 1,
+                at: self.stage.now
+            )
+            let drain = NodeDrain(node, plan, as: record, limit: .seconds(600), podLimit: nil)
+            let run = drain.run(
+                on: cluster,
+                journal: self.journal,
+                time: self.stage,
+                wasCordoned: false,
+                report: { _ in }
+            )
+            return try await run.run()
+        }
+    }
+
+    /// Nil where its time was up first.
+    private func runUntil(_ end: Instant, _ plan: Plan) async throws -> RunConclusion? {
+        try await withThrowingTaskGroup(of: RunConclusion?.self) { group in
+            group.addTask { try await self.campaign(plan).run() }
+            group.addTask {
+                try await self.stage.sleep(until: end)
+                return nil
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? nil
+        }
+    }
+
+    private func campaign(_ plan: Plan) async throws -> RunExecutor {
+        let outline = RunSpec(
+            waves: plan.waves,
+            steps: Dictionary(uniqueKeysWithValues: plan.nodes.map { ($0, ["service"]) }),
+            pace: .wave,
+            maxOut: plan.policy.maxOut
+        )
+        let jobs = plan.nodes.map { name in
+            let target = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
+            return (
+                name,
+                NodePlaybookJob(target: target, steps: [PlaybookStep(name: "service", run: "true")], variables: [:])
+            )
+        }
+        let run = RunRecord(id: "run-1", startedAt: Self.start, startedBy: "kim@desk", cluster: "shop", plan: "")
+        return RunExecutor(
+            RunSetup(
+                run: run,
+                outline: outline,
+                jobs: Dictionary(uniqueKeysWithValues: jobs),
+                holder: "run-1 (kim@desk)"
+            ),
+            control: try await connect(),
+            shell: self,
+            journal: journal,
+            time: stage,
+            judge: LiveWaveValidator(policy: plan.policy, campaign: plan.campaign, run: run.id, time: stage),
+            report: { _ in }
+        )
+    }
+}
+
+extension ECSRunHarness: NodeShell {
+    func reach(_ node: NodeSSHTarget) async throws {}
+
+    func ask(needed script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
+        StepReport(name: "needed", outcome: .done)
+    }
+
+    /// A reboot: the agent is away for a minute, and all that still runs there ends.
+    func perform(
+        _ step: PlaybookStep,
+        on node: NodeSSHTarget,
+        variables: [String: String],
+        rebootTimeout: Duration,
+        rebootedFrom: String?,
+        pass: StepGuard
+    ) async throws -> StepReport {
+        served.withLock { $0.append(node.node) }
+        setConnection(of: node.node, false)
+        practice.world.withLock { world in
+            for index in world.tasks.indices where world.tasks[index].host == node.node {
+                world.tasks[index].status = "STOPPED"
+            }
+        }
+        try await stage.sleep(until: stage.now + .seconds(60))
+        setConnection(of: node.node, true)
+        return StepReport(name: step.name, outcome: .done)
+    }
+
+    private func setConnection(of host: String, _ isConnected: Bool) {
+        practice.world.withLock { world in
+            guard let index = world.hosts.firstIndex(where: { $0.name == host }) else { return }
+            world.hosts[index].isConnected = isConnected
+        }
+    }
+}
+
+/// A run's record in memory.
+private final class InMemoryRunJournal: RunJournal {
+    private let record = Mutex<(runs: [RunRecord], events: [RecordedEvent])>(([], []))
+
+    func begin(_ run: RunRecord) async throws { record.withLock { $0.runs.insert(run, at: 0) } }
+    func intend(_ effect: RunEffect, run: String, at instant: Instant) async throws {}
+    func record(_ event: RunEvent, run: String, at instant: Instant) async throws {
+        record.withLock { $0.events.append(RecordedEvent(at: instant, event: event)) }
+    }
+    func observe(_ samples: [RunHealthSample], run: String) async throws {}
+    func runs() async throws -> [RunRecord] { record.withLock(\.runs) }
+    func events(of run: String) async throws -> [RecordedEvent] { record.withLock(\.events) }
+    func samples(of run: String) async throws -> [RunHealthSample] { [] }
+}

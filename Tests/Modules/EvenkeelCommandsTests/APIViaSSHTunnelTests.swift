@@ -1,0 +1,87 @@
+import Foundation
+import TestSupport
+import Testing
+
+extension EndToEndTests {
+    /// The API reached through a node's SSH, by the command itself.
+    struct APIViaSSHTunnelTests {
+        /// Changes the settings to a way through a node, whose kubeconfig lies on the nodes, which are this machine.
+        private func reach(_ site: SSHClusterFixture, via way: String, kubeconfig: String? = nil) throws {
+            if site.scratch.has("kubeconfig") { try site.scratch.move("kubeconfig", to: "on-node") }
+            let line = "kubernetes: {via: \(way), kubeconfig: \(kubeconfig ?? site.scratch.path("on-node"))}"
+            try site.scratch.replace(/kubernetes:.*/, with: line, in: "evenkeel.yaml")
+        }
+
+        @Test(.thorough) func `a campaign is planned and run without a kubeconfig`() async throws {
+            try await SSHClusterFixture.with { site in
+                try reach(site, via: "127.0.78.1")
+                try await site.plan()
+                try await site.run("run plan.json --quiet")
+                await site.expectServiced()
+                for line in ["doctor", "lock show", "drain worker-5 --dry-run", "facts --selector role!=bystander"] {
+                    try await site.run(line, exits: nil).omits("evenkeel:")
+                }
+            }
+        }
+
+        @Test func `a node that does not answer is passed over with a note, and --kubeconfig wins`() async throws {
+            try await SSHClusterFixture.with { site in
+                let free = "no run is active on this cluster\n"
+                try reach(site, via: "127.0.78.99")
+                try await site.run("lock show --kubeconfig on-node").prints(exactly: free)
+                try reach(site, via: "[127.0.78.99, 127.0.78.1]")
+                let note = try await site.run("lock show").prints(exactly: free).errors
+                #expect(note.hasPrefix("note: 127.0.78.99:") && note.hasSuffix("; trying another route\n"), "\(note)")
+            }
+        }
+
+        @Test func `what is wrong with the way is said in one line`() async throws {
+            let ways: [(via: String, kubeconfig: String?, clue: String)] = [
+                ("127.0.78.1", "/nothing", "127.0.78.1: there is no /nothing: is it a control-plane node?"),
+                ("127.0.78.1", "/etc", "127.0.78.1: /etc is there, but cannot be read even as root"),
+                ("127.0.78.99", nil, "connection refused; check that sshd runs"),
+                ("no-such-user@127.0.78.1", nil, "login refused"),
+                ("127.0.78.1, context: other", nil, "it has no context \u{201C}other\u{201D}"),
+            ]
+            try await SSHClusterFixture.with { site in
+                for way in ways {
+                    try reach(site, via: way.via, kubeconfig: way.kubeconfig)
+                    try await site.run("lock show", exits: 1).complains(way.clue)
+                }
+                // An API server that is not up on the node is named with the node.
+                try reach(site, via: "127.0.78.1")
+                try site.scratch.replace(/127.0.0.1:\d+/, with: "127.0.0.1:1", in: "on-node")
+                try await site.run("lock show", exits: 1)
+                    .says("http://127.0.0.1:1 through 127.0.78.1: the node makes no connection to")
+            }
+        }
+
+        /// Ends the sshd whose process is in `gate.pid` with all of its connections, as a node does that goes down.
+        private static let killGate = #"""
+            if test "$NODE" = worker-2; then
+                gate=$(cat "${SERVICED%/*}/gate.pid")
+                for stat in /proc/[0-9]*/stat; do
+                    read -r id name state parent rest <"$stat" || continue
+                    test "$parent" != "$gate" || kill -9 "$id"
+                done
+                kill -9 "$gate"
+            fi
+            echo "$NODE" >> "$SERVICED"
+            """#
+
+        @Test func `a run goes on through the next node when the one that it goes through dies`() async throws {
+            try await SSHClusterFixture.with(script: Self.killGate) { site in
+                try await TestSSHServer.with(site.scratch.makeFolder("gate"), addresses: ["127.0.78.9"]) { sshd in
+                    try site.scratch.write("\(sshd.id)\n", to: "gate.pid")
+                    try await site.shell("cat gate/known_hosts >> known_hosts")
+                    try reach(site, via: "[127.0.78.9, 127.0.78.1]")
+                    let login = "{port: \(sshd.port), identity: gate/client_key}"
+                    try site.configure("nodes: [{match: {name: 127.0.78.9}, ssh: \(login)}]")
+                    try await site.plan()
+                    try await site.run("run plan.json --verbose")
+                    await site.expectServiced()
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+import Foundation
+import Simulation
+import Subprocess
+import Testing
+
+/// What may befall a site that nobody can enter, by malice or by accident.
+struct AgentFaultTests {
+    /// A step that takes a second on the first node.
+    private static let slow = #"\#(SSHClusterFixture.counting); test "$(wc -l < "$SERVICED")" -gt 1 || sleep 1"#
+
+    @Test func `neither links, pipes and endless files nor a clock that was ahead lock the site out`() async throws {
+        let oddities = """
+            cd orders && ln -s /dev/zero 1.order && ln -s /dev/zero 1.bundle && mkfifo 2.order && mkfifo 2.bundle &&
+            truncate --size 1T 3.order && truncate --size 1T 3.bundle && mkdir 4.order
+            """
+        try await SSHClusterFixture.takingOrders { site in
+            try await site.shell(oddities)
+            #expect(try await site.look().errors == "")
+            try await site.order("orders/5.order", "--action check")
+            try site.scratch.replace(/"latest":[0-9]+/, with: #""latest":4070908800000"#, in: "state/agent/agent.json")
+            try await site.look().says("--trust-clock")
+            try await site.run("\(SSHClusterFixture.look) --trust-clock").says("order 1, check, signed by kim, lee")
+        }
+    }
+
+    @Test func `a run goes on while the network is away, and is reported when it is back`() async throws {
+        try await SSHClusterFixture.takingOrders(from: "box.git", script: Self.slow) { site in
+            try await site.plan()
+            try await site.order("work/1.order")
+            try await site.pushOrders()
+            async let away = site.look(exits: 1)
+            try await site.waitForFirstService()
+            try site.scratch.move("box.git", to: "gone.git")
+            try await away.says("git")
+            #expect(site.serviced == SSHClusterFixture.workers)
+            try site.scratch.move("gone.git", to: "box.git")
+            try await site.finish(SSHClusterFixture.look)
+            try await site.overview().prints("finished, 4 of 4 nodes")
+        }
+    }
+
+    @Test(arguments: [SSHClusterFixture.look, "agent --state-dir state"])
+    func `an agent that has to end halts the run first, and the next one resumes it`(agent: String) async throws {
+        try await SSHClusterFixture.takingOrders(script: Self.slow) { site in
+            try await site.plan()
+            try await site.order("orders/1.order")
+            let ended = try await site.tool.run(agent.words, with: .terminate) { _ in
+                try await site.waitForFirstService()
+                return true
+            }
+            ended.ends(.exited(0)).says("safe halt")
+            #expect(try await site.status("--state-dir state").at("state") == "paused")
+            #expect((1..<SSHClusterFixture.workers.count).contains(site.serviced.count))
+            try await site.finish(SSHClusterFixture.look)
+        }
+    }
+
+    @Test func `an agent without its record follows no old order, and a new one has the site's secrets`() async throws {
+        try await SSHClusterFixture.takingOrders(script: #"[ "$TOKEN" = wolves ] && \#(SSHClusterFixture.counting)"#) {
+            site in
+            try site.requireToken("wolves")
+            try await site.plan()
+            try site.configure("secrets: secrets")
+            try await site.order("orders/1.order")
+            try await site.finish(SSHClusterFixture.look)
+            try site.scratch.remove("state", "serviced")
+            try await site.look().says("make it again with `--serial 2`")
+            #expect(site.serviced.isEmpty)
+            try await site.order("orders/2.order", "plan.json --serial 2")
+            try await site.finish(SSHClusterFixture.look)
+        }
+    }
+
+    @Test func `a plan that no longer holds is answered with the reason and a picture of the cluster`() async throws {
+        try await SSHClusterFixture.takingOrders { site in
+            try await site.plan()
+            try await site.order("orders/1.order")
+            await site.delete("worker-4")
+            try await site.look()
+            try await site.overview().prints("no longer in the cluster")
+            #expect(try site.snapshots().count == 1 && site.serviced.isEmpty)
+        }
+    }
+
+    @Test func `a snapshot that cannot be taken is reported with its reason, and not tried again`() async throws {
+        try await SSHClusterFixture.takingOrders { site in
+            try await site.order("orders/1.order", "--action check")
+            // The file of the names has no place.
+            try site.scratch.makeFolder("state/agent/names-2.tsv")
+            try await site.look()
+            try await site.overview().prints("customer-a needs you: snapshot: ")
+            try await site.look()
+            #expect(try site.snapshots() == [])
+        }
+    }
+}

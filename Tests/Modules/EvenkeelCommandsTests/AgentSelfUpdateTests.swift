@@ -1,0 +1,91 @@
+import Foundation
+import Subprocess
+import Testing
+
+/// An order that replaces the agent's own program.
+struct AgentSelfUpdateTests {
+    private func starts(_ site: SSHClusterFixture) -> [String] { site.scratch.lines("next.log") }
+
+    @Test func `a program that reports takes the agent's place, and goes on with its orders`() async throws {
+        try await SSHClusterFixture.takingOrders { site in
+            try await site.plan()
+            try site.writeProgram()
+            try await site.orderRenewal()
+            try await site.look().says("the new program is in use")
+            let commands = starts(site).map { $0.replacing(" --state-dir state", with: "") }
+            #expect(commands == ["--version", "agent --once --trial", "agent --once"])
+            try await site.order("orders/2.order")
+            try await site.finish(SSHClusterFixture.look)
+            #expect(starts(site).last == SSHClusterFixture.look)
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `a run that brings a program is carried out by it, or not at all`(isGood: Bool) async throws {
+        try await SSHClusterFixture.takingOrders { site in
+            try await site.plan()
+            try isGood ? site.writeProgram() : site.writeProgram("exit 3")
+            try await site.order("1.order", "plan.json --program next")
+            try await site.run("bundle 1.order --file orders/1.bundle")
+            #expect(try await site.look().errors.contains("the old one stays") != isGood)
+            #expect(site.serviced == (isGood ? SSHClusterFixture.workers : []))
+            let before = starts(site)
+            #expect(before.last == (isGood ? SSHClusterFixture.look : "--version"))
+            try await site.look()
+            #expect(starts(site).count - before.count == (isGood ? 1 : 0))
+        }
+    }
+
+    @Test(arguments: [
+        ("exit 3", "does not start"),
+        (#"case $1 in agent) exit 3;; esac; exec "$PROGRAM" "$@""#, "the new program failed"),
+        (#"case $1 in agent) sleep 600;; esac; exec "$PROGRAM" "$@""#, "did not report within 2 s"),
+    ])
+    func `the old program stays where the new one does not report`(body: String, reason: String) async throws {
+        try await SSHClusterFixture.takingOrders { site in
+            try site.writeProgram(body)
+            try await site.orderRenewal(within: "2s")
+            try await site.look().says(reason, "the old one stays")
+            let before = starts(site)
+            try await site.look()
+            #expect(starts(site) == before)
+            try await site.overview("--output json").prints(#""serial" : 1"#)
+        }
+    }
+
+    @Test func `a service goes on as the new program, and ends when it is told to`() async throws {
+        try await SSHClusterFixture.takingOrders { site in
+            try site.writeProgram()
+            try await site.orderRenewal()
+            var begun = 0
+            let result = try await site.tool.run(["agent", "--state-dir", "state"], with: .terminate) { line in
+                if line.contains("checks for orders every") { begun += 1 }
+                return begun == 2
+            }
+            result.ends(.exited(0)).says("in use")
+            #expect(starts(site).last == "agent --state-dir state")
+        }
+    }
+
+    @Test func `a program that was changed on its way is never started`() async throws {
+        try await SSHClusterFixture.takingOrders { site in
+            try site.writeProgram()
+            try await site.orderRenewal()
+            try site.scratch.replace("exec", with: "EXEC", in: "orders/1.bundle")
+            try await site.look().says("is not the one that was signed")
+            #expect(starts(site).isEmpty)
+        }
+    }
+
+    @Test func `a new program comes through a Git branch, too`() async throws {
+        try await SSHClusterFixture.takingOrders(from: "box.git") { site in
+            try site.writeProgram()
+            try await site.order("1.order", "--action renew --program \(site.scratch.path("next"))")
+            try await site.run("bundle 1.order --output work/1.bundle")
+            try await site.pushOrders()
+            try await site.look().says("the new program is in use")
+            let left = try site.scratch.names(in: "state/agent/repository-bundles")
+            #expect(left.filter { $0.hasSuffix(".bundle") } == [])
+        }
+    }
+}

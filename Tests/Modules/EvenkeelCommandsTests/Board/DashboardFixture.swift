@@ -1,0 +1,90 @@
+import ClusterModel
+import Support
+import Synchronization
+
+@testable import EvenkeelCommands
+
+/// A run of some nodes, as a board sees it.
+enum DashboardFixture {
+    static let start = Instant(milliseconds: 1_797_700_000_000)
+
+    /// - Parameter done: nodes that are back; the next one is in maintenance.
+    static func state(
+        nodes count: Int = 12,
+        done: Int,
+        run: String = "run-1",
+        state: String = "running"
+    ) -> DashboardState {
+        DashboardState(
+            head: DashboardState.RunHeader(
+                run: run,
+                cluster: "shop",
+                title: "Upgrade to v1.36.2",
+                state: state,
+                word: "RUNNING",
+                look: "good",
+                reason: nil,
+                startedAt: start.milliseconds,
+                nodesDone: done,
+                nodesTotal: count,
+                left: "12 min left",
+                next: "evenkeel pause"
+            ),
+            nodes: (0..<count).map { node($0, done: done) },
+            workloads: [
+                .init(name: "shop/web", ready: done % 2 == 0 ? 3 : 2, wanted: 3, keep: 2, isObserved: true),
+                .init(name: "data/db", ready: 3, wanted: 3, keep: nil, isObserved: true),
+            ],
+            log: (1...(done + 1)).map { .init(number: $0, at: moment($0), text: "worker-\($0): cordoned") }
+        )
+    }
+
+    private static func node(_ index: Int, done: Int) -> DashboardState.Node {
+        let (from, isDone) = (moment(index), index < done)
+        let bars: [DashboardState.PhaseBar] = [
+            .init(part: "drain", from: from, to: from + 8_000),
+            .init(part: "service", from: from + 8_000, to: isDone ? from + 30_000 : nil),
+        ]
+        return DashboardState.Node(
+            node: "worker-\(index + 1)",
+            wave: index + 1,
+            phase: isDone ? "recovered" : index == done ? "servicing" : "waiting",
+            state: index == done ? "in maintenance" : "done",
+            since: index > done ? nil : from,
+            text: index == done ? "drained; at step 1 of 1" : "done",
+            bars: index > done ? [] : bars
+        )
+    }
+
+    private static func moment(_ index: Int) -> Int64 { start.milliseconds + Int64(index) * 30_000 }
+}
+
+/// All that a client reads in answer to its request.
+func reply(to request: String, by serve: (PageRequest) async -> PageResponse) async -> String {
+    let answer = await PageRequest.answer(to: request, serve)
+    let text = Mutex(answer.head)
+    try? await answer.body { part in text.withLock { $0 += part } }
+    return text.withLock { $0 }
+}
+
+/// What a run is at, moved on by a test.
+final class FakeLiveRun: Sendable {
+    private let present: Mutex<(state: DashboardState, report: String?)>
+
+    init(_ state: DashboardState) { present = Mutex((state, nil)) }
+
+    var state: DashboardState { present.withLock(\.state) }
+    var report: String? { present.withLock(\.report) }
+
+    func set(_ state: DashboardState, report: String? = nil) { present.withLock { $0 = (state, report) } }
+
+    func site(time: some WallClock) -> DashboardRequestHandler {
+        DashboardRequestHandler(
+            secret: "s3cret",
+            time: time,
+            look: { self.state },
+            status: { "{\"nodesDone\": \(self.state.head.nodesDone)}" },
+            report: { self.report }
+        )
+    }
+}

@@ -1,0 +1,62 @@
+import Foundation
+import Reporting
+import TestSupport
+import Testing
+
+/// The board in Korean says what the one in English does.
+struct KoreanDashboardTests {
+    /// The files that write what a board shows, and where in them.
+    private static let sources = [
+        (
+            "Sources/CLI/EvenkeelCommands/Run/Output/RunLogFormatter.swift", "private func line(for event",
+            "private func details"
+        ),
+        ("Sources/Services/Execution/NodeStatusText.swift", "package func text(of", "private func wait("),
+    ]
+
+    @Test(arguments: sources) func `every line of the log and of the nodes is also there in Korean`(
+        path: String,
+        start: String,
+        end: String
+    ) throws {
+        let text = try Project.text(of: path)
+        let first = try #require(text.firstRange(of: start))
+        let part = text[first.upperBound...].prefix(upTo: try #require(text.firstRange(of: end)).lowerBound)
+        // What begins with a space goes on with another text.
+        let lines = Self.literals(in: String(part)).filter { $0.count > 3 && $0.first != " " }
+        #expect(lines.count > 10)
+        for line in lines { #expect(KoreanPhrases.translation(of: line) != nil, "\u{201C}\(line)\u{201D}") }
+    }
+
+    @Test func `names and numbers stay, and so does what nobody has translated`() {
+        #expect(
+            KoreanPhrases.translation(of: "worker-1: skipped: is at v1.36.2 already")
+                == "worker-1: 건너뜀: 이미 v1.36.2 버전입니다"
+        )
+        #expect(KoreanPhrases.translation(of: "the disk is full") == nil)
+    }
+
+    /// The texts between quotes, each value in them as `x`.
+    private static func literals(in source: String) -> [String] {
+        var found: [String] = []
+        var text: String?
+        var depth = 0
+        var last: Character = " "
+        for character in source.replacing(#"\u{201C}"#, with: "“").replacing(#"\u{201D}"#, with: "”") {
+            defer { last = character }
+            if depth > 0 {
+                depth += character == "(" ? 1 : character == ")" ? -1 : 0
+            } else if character == "\"" {
+                if let whole = text { found.append(whole) }
+                text = text == nil ? "" : nil
+            } else if text != nil, last == "\\", character == "(" {
+                text?.removeLast()
+                text?.append("x")
+                depth = 1
+            } else if text != nil {
+                text?.append(character)
+            }
+        }
+        return found
+    }
+}

@@ -1,0 +1,179 @@
+import ClusterModel
+import Foundation
+import Simulation
+import TestSupport
+import Testing
+
+extension EndToEndTests {
+    /// What webhooks, operators, autoscalers and colleagues do while the built program is at work on a cluster.
+    struct ConcurrentChangesRunTests {
+        private let run = "run plan.json --verbose"
+
+        // MARK: Webhooks and operators
+
+        @Test(arguments: TestThoroughness.cases(1, among: [500, 403, 429, 400, 422]))
+        func `a webhook's no is waited out, whatever its code`(code: Int) async throws {
+            try await SSHClusterFixture.planned { site in
+                let veto = FakeAPIFaults.WebhookDenial(code: code, message: "a checkout is going on")
+                await site.server.withCluster { $0.faults.vetoes["cart"] = veto }
+                let result = try await site.meddle(with: run, at: "a checkout is going on") { line in
+                    #expect(line.contains("must wait"), "\(line)")
+                    await site.server.withCluster { $0.faults.vetoes["cart"] = nil }
+                }
+                result.says(" is gone")
+                await site.expectServiced()
+            }
+        }
+
+        @Test(.thorough) func `an operator that lifts its budget after the cordon gets its chance`() async throws {
+            let primary = ["cnpg.io/cluster": "postgres", "cnpg.io/instanceRole": "primary"]
+            try await SSHClusterFixture.with(cluster: SSHClusterFixture.cluster(database: primary)) { site in
+                func budget(_ spec: FakeAPIJSONValue) async {
+                    await site.send("PATCH", SSHClusterFixture.databaseBudget, ["spec": spec])
+                }
+                // The budget keeps every pod, as CloudNativePG's for a primary does.
+                await budget(["selector": ["matchLabels": FakeAPIJSONValue(primary)], "maxUnavailable": 0])
+                await site.server.withCluster { _ = $0.settle() }
+                try await site.plan()
+                try await site.follow(run) { line in
+                    if line.contains("must wait") { await budget(["maxUnavailable": 1]) }
+                    if line.contains("drained") { await budget(["maxUnavailable": 0]) }
+                }
+                await site.expectServiced()
+            }
+        }
+
+        @Test func `a node is back once its network agent is Ready again, and no sooner`() async throws {
+            let spec: FakeAPIJSONValue = ["tolerations": [["operator": "Exists"]]]
+            let agent = FakePodTemplate(annotations: [FakePodTimingAnnotation.readySeconds: "1"], spec: spec)
+            try await SSHClusterFixture.planned(
+                cluster: SSHClusterFixture.cluster().adding([.daemonSet("kube-system", "cni", pod: agent)])
+            ) {
+                site in
+                var restarted: Set<String> = []
+                try await site.follow(run) { line in
+                    guard let node = SSHClusterFixture.workers.first(where: { line.contains($0) }) else { return }
+                    let name = await site.pods(on: node).last { $0.hasPrefix("cni") }
+                    let path = "/api/v1/namespaces/kube-system/pods/\(name ?? "none")"
+                    if line.contains(": drained") {
+                        restarted.insert(node)
+                        await site.send("DELETE", path)
+                    } else if line.contains("back in service") {
+                        let conditions = await site.send("GET", path).at("status.conditions").items
+                        let ready = conditions.first { $0.at("type") == "Ready" }
+                        #expect(ready?.at("status") == "True", "\(line)")
+                    }
+                }
+                #expect(restarted.sorted() == SSHClusterFixture.workers)
+            }
+        }
+
+        // MARK: Autoscalers
+
+        @Test(arguments: ["replan", "halt"])
+        func `autoscalers cause no drift, and are kept from a node in work`(policy: String) async throws {
+            try await SSHClusterFixture.planned { site in
+                var sizes = [4, 2, 5, 3]
+                let result = try await site.follow("\(run) --on-drift \(policy)") { line in
+                    guard line.contains(": drained"), !sizes.isEmpty else { return }
+                    if sizes.count == 4, let node = SSHClusterFixture.workers.first(where: { line.contains($0) }) {
+                        let marks = await site.annotations(of: node)
+                        #expect(marks["cluster-autoscaler.kubernetes.io/scale-down-disabled"] == "true")
+                        await site.server.withCluster { _ = $0.create(.node(name: "extra-1", zone: "a")) }
+                    }
+                    if sizes.count == 3 { await site.server.withCluster { _ = $0.create(.node(name: "extra-2")) } }
+                    if sizes.count == 2 { await site.delete("extra-1") }
+                    let scale: FakeAPIJSONValue = ["spec": ["replicas": FakeAPIJSONValue(sizes.removeFirst())]]
+                    await site.send("PATCH", "/apis/apps/v1/namespaces/shop/deployments/web", scale)
+                }
+                result.says("extra-1 has joined the cluster", "extra-2 has joined the cluster")
+                #expect(sizes.isEmpty)
+                await site.expectServiced()
+                let left = await site.nodes().flatMap { $0.at("metadata.annotations").stringMembers.map(\.key) }
+                #expect(left.allSatisfy { !$0.contains("scale-down") && !$0.contains("evenkeel") }, "\(left)")
+            }
+        }
+
+        // MARK: Colleagues
+
+        /// Without one or two nodes there is room for two replicas that stand apart, and not for three.
+        private func withRoom(_ body: (SSHClusterFixture) async throws -> Void) async throws {
+            try await SSHClusterFixture.with { site in
+                for workload in ["shop/deployments/web", "shop/deployments/cart", "data/statefulsets/postgres"] {
+                    await site.send("PATCH", "/apis/apps/v1/namespaces/\(workload)", ["spec": ["replicas": 2]])
+                }
+                await site.server.withCluster { _ = $0.settle() }
+                try await site.plan()
+                try await body(site)
+            }
+        }
+
+        @Test func `later nodes that colleagues delete or cordon are passed by and named`() async throws {
+            try await withRoom { site in
+                var later: [String] = []
+                let result = try await site.meddle(with: run, at: ": cordoned") { line in
+                    later = SSHClusterFixture.workers.filter { !line.contains($0) }
+                    await site.cordon(later[0])
+                    await site.delete(later[1])
+                }
+                let kept = try #require(later.first)
+                result.prints("\(kept) (was cordoned by somebody else meanwhile")
+                #expect(await site.cordoned() == [kept])
+                #expect(site.serviced.count == 2 && !site.serviced.contains(kept))
+                try await site.run("resume --require-all", exits: 1).says("has come to its end")
+            }
+        }
+
+        @Test func `a node that is deleted right before its cordon is passed by and named`() async throws {
+            try await withRoom { site in
+                let waves = try FakeAPIJSONValue(parsing: site.scratch.text("plan.json")).at("waves.nodes")
+                let first = try #require(waves.items.first?.strings.first)
+                try await site.meddle(with: run, at: "checked on the live cluster") { _ in await site.delete(first) }
+                    .says("\(first): skipped: is no longer in the cluster")
+                #expect(site.serviced == SSHClusterFixture.workers.filter { $0 != first })
+                try await site.run("resume", exits: 1).says("has come to its end")
+            }
+        }
+
+        @Test func `a later node that a colleague upgrades by hand is passed by and named`() async throws {
+            try await SSHClusterFixture.with { site in
+                await site.setServerVersion(Version(major: 1, minor: 36, patch: 2))
+                try await site.run(
+                    "plan upgrade --to 1.36.2 \(SSHClusterFixture.selection) --max-out 1 --save plan.json"
+                )
+                var theirs: [String] = []
+                let result = try await site.follow(run) { line in
+                    if theirs.isEmpty, line.contains(": cordoned") {
+                        theirs = SSHClusterFixture.workers.filter { !line.contains($0) }.suffix(1)
+                    }
+                    await site.setKubelet("v1.36.2", on: site.serviced + theirs)
+                }
+                let passed = try #require(theirs.first)
+                result.says("\(passed): skipped: is at v1.36.2 already")
+                await site.expectServiced(SSHClusterFixture.workers.filter { $0 != passed })
+                try await site.run("resume", exits: 1).says("has come to its end")
+            }
+        }
+
+        // MARK: Before any node leaves service
+
+        @Test func `nodes are prepared while all are in service, where one with nothing to do stays`() async throws {
+            let more = """
+                needed: test "$NODE" != worker-2
+                prepare: [{name: fetch, run: 'echo "$NODE" >>"$(dirname "$SERVICED")/fetched"'}]
+                steps:
+                """
+            try await SSHClusterFixture.with { site in
+                try site.scratch.replace("steps:", with: more, in: "count.yaml")
+                try await site.plan()
+                let others = ["worker-1", "worker-3", "worker-4"]
+                try await site.meddle(with: run, at: ": cordoned") { _ in
+                    #expect(site.scratch.lines("fetched").sorted() == others)
+                }
+                #expect(site.serviced == others)
+                let plan = try await site.run("plan maintenance \(SSHClusterFixture.selection) --only-needed")
+                #expect(!plan.says("nothing is to be done on worker-2").output.contains("worker-2 "), plan.transcript)
+            }
+        }
+    }
+}

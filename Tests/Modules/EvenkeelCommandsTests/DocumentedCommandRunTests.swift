@@ -1,0 +1,204 @@
+import ClusterModel
+import Foundation
+import Subprocess
+import TestSupport
+import Testing
+
+/// Every command line of the pages, run by the built program as it stands there, one after another.
+///
+/// `DocumentedCommandTests` looks at how each line is written, this at whether it does what a reader expects.
+@Suite(.serialized, .thorough) struct DocumentedCommandRunTests {
+    /// How a reader comes by a file that a line reads, where no line before has written it.
+    private static let files: KeyValuePairs = [
+        "evenkeel.yaml": "evenkeel init",
+        "customer-a.yaml": "sed 's/^cluster:.*/cluster: customer-a/' evenkeel.yaml > customer-a.yaml",
+        "snapshot.json": "evenkeel snapshot --file snapshot.json",
+        "old.json": "evenkeel snapshot --file old.json",
+        "site.json.gz": "evenkeel snapshot --file site.json.gz",
+        "version.json": #"echo '{"serverVersion": {"gitVersion": "v1.36.2"}}' > version.json"#,
+        "names.tsv": "evenkeel snapshot --anonymous --names names.tsv --file anonymous.json.gz",
+        "plan.json": "evenkeel plan maintenance --playbook playbooks/kernel-reboot.yaml --save plan.json",
+        "secrets.txt": "echo LOCK_WAIT=300 > secrets.txt; chmod 600 secrets.txt",
+        "hosts": "printf '127.0.79.4\\n127.0.79.5\\n' > hosts",
+        "kernel.yaml": "cp playbooks/kernel-reboot.yaml kernel.yaml",
+        "customer-a.jsonl": "evenkeel history export > customer-a.jsonl",
+        "patches.yaml": "echo 'maintenance: [{playbook: playbooks/kernel-reboot.yaml}]' > patches.yaml",
+        "reports": "\(signing)\nevenkeel agent --once",
+        "42.order": "evenkeel order make plan.json --reports reports/customer-a --file 42.order",
+        "evenkeel-new": "echo new > evenkeel-new",
+        "demo": "evenkeel run plan.json --state-dir demo",
+    ]
+
+    /// The site takes orders.
+    private static let signing = """
+        test -e signers || {
+          printf 'kim namespaces="order@evenkeel" %s\n' "$(cut -d' ' -f1,2 .ssh/id_ed25519.pub)" > signers
+          echo 'orders: {site: customer-a, from: orders, reports: reports, signers: signers}' >> evenkeel.yaml
+          mkdir -p orders
+        }
+        """
+
+    /// Begins a run beside the reader, and waits until it is at work.
+    private static let begin = """
+        rm -f plan.json; evenkeel plan maintenance --playbook playbooks/kernel-reboot.yaml --save plan.json >/dev/null
+        evenkeel run plan.json >run.log 2>&1 & run=$!
+        until evenkeel status --output json | grep -q '"state" : "running"'; do kill -0 $run; done
+        """
+    private static let cordoned = #"api PATCH /api/v1/nodes/worker-7 '{"spec": {"unschedulable": true}}'"#
+    private static let owned = #"""
+        api PATCH /api/v1/nodes/worker-7 '{"spec": {"unschedulable": true}, "metadata": {"annotations":
+          {"evenkeel.io/cordoned-by": "run-20261125101500-a1b2c3"}}}'
+        """#
+    private static let locked = #"""
+        api PATCH /apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel '{"spec": {"leaseDurationSeconds": 30,
+          "holderIdentity": "run-20261125101500-a1b2c3", "renewTime": "2099-01-01T00:00:00.000000Z"}}'
+        """#
+    /// The machine is off: its kubelet says nothing, and no way leads to its address.
+    private static let dead = #"""
+        api PATCH /api/v1/nodes/worker-7/status '{"status": {"conditions": [{"type": "Ready", "status": "Unknown"}],
+          "addresses": [{"type": "InternalIP", "address": "255.255.255.255"}]}}'
+        printf '#!/bin/sh\necho Chassis Power is off\n' > bin/ipmitool; chmod +x bin/ipmitool
+        """#
+    private static let returned = #"""
+        evenkeel drain worker-7 --powered-off worker-7 --delete-node
+        api POST /api/v1/nodes '{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "worker-7"}}'
+        """#
+    private static let done = """
+        test -d state || { test -e plan.json || evenkeel plan maintenance --playbook playbooks/kernel-reboot.yaml --save plan.json
+        evenkeel run plan.json; }
+        """
+    private static let old = Version(major: 1, minor: 35, patch: 4)
+    private static let new = Version(major: 1, minor: 36, patch: 2)
+    private static let trial = """
+        evenkeel plan upgrade --to 1.36.2 --trial --playbook playbooks/kubeadm-upgrade-two-step.yaml --save plan.json
+        evenkeel run plan.json
+        """
+
+    /// What has happened at the site when a reader types a line that begins so.
+    private static let stories: KeyValuePairs = [
+        // A plan that a page shows first has needed the file.
+        "evenkeel init": "rm -f evenkeel.yaml",
+        "evenkeel pause": begin,
+        "evenkeel resume --from-cluster": """
+        \(begin)
+        kill -9 $run; wait $run || true; api DELETE /apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel ''
+        """,
+        "evenkeel resume": "\(begin)\nevenkeel pause --wait; wait $run || true",
+        "evenkeel uncordon worker-7 --owner run-": owned,
+        "evenkeel uncordon worker-7 --owner none": cordoned,
+        "evenkeel lock break": locked,
+        "evenkeel drain worker-7 --powered-off": dead,
+        "evenkeel drain worker-7 --off-check": dead,
+        "evenkeel run plan.json --powered-off":
+            "\(dead)\nevenkeel plan replace worker-7 --with worker-21 --save plan.json",
+        "evenkeel copy-node-metadata worker-7": "\(dead)\n\(returned)",
+        "evenkeel run --": trial,
+        "evenkeel report": done,
+        "evenkeel status": done,
+        "evenkeel history": done,
+        "evenkeel board": done,
+        "evenkeel watch": done,
+        "evenkeel agent": signing,
+        "evenkeel maintain": """
+        echo 'maintenance: [{playbook: playbooks/kernel-reboot.yaml, windows: ["Sat 01:00-05:00"]}]' >> evenkeel.yaml
+        """,
+    ]
+
+    /// What a test cannot have as the page has it.
+    private static let otherwise: KeyValuePairs = [
+        "/etc/evenkeel/": "",
+        // Other tests use these folders of this machine.
+        " /run/evenkeel-locks /var/tmp/evenkeel /var/lib/evenkeel": "",
+        "until 2026-12-24": "until 2099-12-24",
+        "--canary 1:10m": "--canary 1:1s",
+        // All nights take minutes where the program is not optimised.
+        "evenkeel rehearse plan.json": "evenkeel rehearse plan.json --quick --runs 20",
+        "history show NODE": "history show worker-3",
+        // It comes only once an order has asked for it.
+        "reports/customer-a/00000002-snapshot.json.gz": "site.json.gz",
+        // Names of a swarm's hosts.
+        "replace m3 --with w2": "replace worker-7 --with worker-21",
+        // There is no terminal to ask at.
+        " --ask-sudo-password": "",
+    ]
+
+    /// A Prometheus that has one good value.
+    private static let series = """
+        {"status": "success", "data": {"resultType": "matrix", "result": [{"metric": {}, "values": [[1790812800, "1"]]}]}}
+        """
+
+    /// Commands that go on until somebody ends them.
+    private static let endless = ["evenkeel watch", "evenkeel board", "evenkeel agent --config", "evenkeel maintain"]
+
+    /// Lines that begin at a site of their own, as what the page had them do before stands in their way.
+    private static let apart = [
+        "evenkeel run --", "evenkeel drain worker-7 --off-check", "evenkeel run plan.json --powered-off",
+        "evenkeel copy-node-metadata worker-7 ",
+    ]
+
+    /// The page's lines, apart where one undoes what the next one needs.
+    private static func parts(of page: MarkdownPage) -> [[CommandLineText]] {
+        let code = page.lines.filter { $0.kind == .code }.map { (place: "\(page.path):\($0.number)", text: $0.text) }
+        return CommandLineText.all(in: code).reduce(into: [[]]) { parts, line in
+            let isOther = apart.contains { line.text.hasPrefix($0) }
+            if isOther { parts.append([]) }
+            parts[parts.count - 1].append(line)
+        }.filter { !$0.isEmpty }
+    }
+
+    @Test(arguments: try MarkdownPage.all().map(\.path).filter { try !parts(of: MarkdownPage(path: $0)).isEmpty })
+    func `the command lines of a page do what it says`(path: String) async throws {
+        for part in Self.parts(of: try MarkdownPage(path: path)) {
+            try await HandbookFixture.with { site in
+                for line in part { try await Self.type(line, at: site) }
+            }
+        }
+    }
+
+    private static func type(_ line: CommandLineText, at site: HandbookFixture) async throws {
+        let typed = line.text.replacing(/\ +#\ .*$/, with: "")
+        let text = otherwise.reduce(typed) { $0.replacing($1.key, with: $1.value) }
+        do {
+            try await prepare(text, at: site)
+        } catch {
+            Issue.record("\(line): not even what comes before it works: \(error)")
+            return
+        }
+        let result = try await run(text, at: site)
+        #expect(result.status == .exited(0), "\(line)\n\(result.output)\(result.errors)")
+    }
+
+    private static func prepare(_ text: String, at site: HandbookFixture) async throws {
+        if !text.hasPrefix("evenkeel init") { try await provide("evenkeel.yaml", at: site) }
+        for (name, _) in files where reads(text, name) { try await provide(name, at: site) }
+        if text.contains("--trial") || text.hasPrefix("evenkeel run --") { await site.serve(old) }
+        if let story = stories.first(where: { text.hasPrefix($0.key) }) { try await site.shell(story.value) }
+        if text.hasPrefix("evenkeel run --") { await site.serve(new, as: old) }
+    }
+
+    /// Whether the line reads the file, and does not write it.
+    private static func reads(_ text: String, _ name: String) -> Bool {
+        let words = text.split(separator: " ").map(String.init)
+        guard let place = words.firstIndex(where: { $0 == name || $0.hasPrefix("\(name)/") }) else { return false }
+        return !["--save", "--output", "--names", "--keep", ">", "evenkeel"].contains(words[place - 1])
+    }
+
+    private static func provide(_ name: String, at site: HandbookFixture) async throws {
+        guard !FileManager.default.fileExists(atPath: site.scratch.path(name)) else { return }
+        let script = files.first { $0.key == name }?.value ?? ""
+        for (other, _) in files where other != name && reads(script, other) { try await provide(other, at: site) }
+        try await site.shell(script)
+    }
+
+    private static func run(_ text: String, at site: HandbookFixture) async throws -> EvenkeelProcess.CommandOutput {
+        if text.contains("http://prometheus:9090") {
+            return try await TestWebServer.serve { web in
+                web.answer(series)
+                return try await site.type(text.replacing("prometheus:9090", with: "127.0.0.1:\(web.port)"))
+            }
+        }
+        guard endless.contains(where: { text.hasPrefix($0) }) else { return try await site.type(text) }
+        let words = CommandLineText(place: "", text: text).words.dropFirst()
+        return try await site.tool.run(Array(words), with: .interrupt) { _ in true }
+    }
+}

@@ -1,0 +1,80 @@
+import Foundation
+import Simulation
+import Subprocess
+import TestSupport
+import Testing
+
+/// What the pages show of the program is what it prints on the cluster of `evenkeel demo`.
+struct DocumentedOutputTests {
+    /// With `EVENKEEL_RECORD=1` the pages get what it prints now, and the test fails so that nobody forgets it.
+    private static let isRecording = ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] == "1"
+
+    @Test func `every screen of the pages is what the program prints`() async throws {
+        try await APIOnlyFixture.with(cluster: .demo(seed: 1, startingAt: SSHClusterFixture.now)) { site in
+            let tool = try Self.reader(at: site)
+            // Some pages show the same screen.
+            var printed: [String: [String]] = [:]
+            for page in try MarkdownPage.all() {
+                for screen in page.screens where printed[screen.command] == nil {
+                    let result = try await tool.shell(screen.command)
+                    #expect(!result.output.isEmpty, "\(page.path): \(screen.command): \(result.errors)")
+                    let text = result.output.trimmingCharacters(in: .newlines)
+                    printed[screen.command] = text.components(separatedBy: "\n")
+                }
+                try Self.compare(page, with: printed)
+            }
+        }
+    }
+
+    private static func compare(_ page: MarkdownPage, with printed: [String: [String]]) throws {
+        var lines = page.lines.map(\.text)
+        // From the last one on, so that the places of those before stay.
+        for screen in page.screens.reversed() {
+            let now = printed[screen.command] ?? []
+            if now.map(undated) == lines[screen.range].map(undated) { continue }
+            lines.replaceSubrange(screen.range, with: now)
+            let place = "\(page.path):\(screen.range.lowerBound + 1)"
+            if !isRecording { Issue.record("\(place): the program prints now:\n\(now.joined(separator: "\n"))") }
+        }
+        guard isRecording, lines != page.lines.map(\.text) else { return }
+        try Data(lines.joined(separator: "\n").utf8).write(to: Project.file(page.path))
+        Issue.record("recorded \(page.path)")
+    }
+
+    /// The next Saturday is another one each week.
+    private static func undated(_ line: String) -> String { line.replacing(/\d{4}-\d\d-\d\d/) { _ in "DATE" } }
+
+    /// Somebody who works in a folder with the playbooks, and has `evenkeel` on the path.
+    private static func reader(at site: APIOnlyFixture) throws -> EvenkeelProcess {
+        let scratch = site.scratch
+        try FileManager.default.createDirectory(atPath: scratch.path("bin"), withIntermediateDirectories: true)
+        let playbooks = Project.file("playbooks").path
+        for (name, target) in [("bin/evenkeel", try EvenkeelProcess.path), ("playbooks", playbooks)] {
+            try FileManager.default.createSymbolicLink(atPath: scratch.path(name), withDestinationPath: target)
+        }
+        let variables: [Environment.Key: String] = [
+            "KUBECONFIG": scratch.path("kubeconfig"), "PATH": "\(scratch.path("bin")):/usr/bin:/bin",
+            "TZ": "Asia/Seoul",
+        ]
+        return EvenkeelProcess(folder: scratch.folder, variables: variables)
+    }
+
+    /// So that no screen is written by hand. `architecture.md` has a drawing.
+    @Test func `all other blocks of the pages are commands and files`() throws {
+        let programs = [
+            "aws", "chmod", "evenkeel", "export", "git", "kubectl", "ls", "make", "sha256sum", "ssh", "sudo",
+            "systemctl",
+        ]
+        for page in try MarkdownPage.all() where page.path != "docs/architecture.md" {
+            var last = MarkdownPage.LineKind.blank
+            for line in page.lines where line.kind != .blank {
+                defer { last = line.kind }
+                let text = line.text.trimmingCharacters(in: .whitespaces)
+                guard line.kind == .code, last != .code else { continue }
+                let isFile = text.wholeMatch(of: /```[a-z]+|#.*|[A-Za-z]+:( .*)?/) != nil
+                let isTyped = programs.contains { text.hasPrefix("\($0) ") }
+                #expect(isFile || isTyped, "\(page.path):\(line.number): record what the program prints: \(text)")
+            }
+        }
+    }
+}

@@ -1,0 +1,52 @@
+import ClusterModel
+import Config
+import Foundation
+import Rollout
+import Storage
+import TestSupport
+import Testing
+
+@testable import EvenkeelCommands
+@testable import Monitoring
+
+/// A gate on an error budget goes by what is written down.
+struct ErrorBudgetGateTests {
+    private static let now = Instant(milliseconds: 1_795_413_600_000)
+
+    /// A run that began half an hour ago and saw shop/web without a pod for so long.
+    private static func obstacle(
+        down seconds: Int,
+        below limit: Double = GateSettings.fastestBurn,
+        workload: String = "shop/web"
+    ) async throws -> String? {
+        try await ScratchFolder.with { scratch in
+            let (begun, healthy) = (now + .seconds(-1800), [(0, 3), (600, 0), (600 + seconds, 3)])
+            let journal = try await SmallShopSnapshot.record("r-1", at: begun, healthy: healthy, in: scratch)
+            try await journal.record(.resumed, run: "r-1", at: begun)
+            let objective = ObjectiveSettings(workload: GlobPattern(workload), availability: 0.9995)
+            let budgets = ErrorBudgetGates(objectives: [objective], file: journal.file, time: ManualClock(at: now))
+            let gates = LiveGateChecker(budgets: budgets)
+            let kind = GateSettings.Kind.objective(name: workload, below: limit, over: .seconds(3600))
+            return try await gates.obstacle(at: GateSettings(name: "promise", kind: kind), variables: [:], in: nil)
+        }
+    }
+
+    @Test func `a budget that burns too fast closes the gate, with the numbers`() async throws {
+        // 99.95 % allows 1.8 s in an hour: 50 s are 27.78 times as much.
+        #expect(
+            try await Self.obstacle(down: 50)
+                == "the error budget of shop/web burns 27.78 times as fast as it may, and must stay below 14.4: 50 s down "
+                + "in the last 1 h, where 99.95 % allows 1.8 s (shop/web)"
+        )
+    }
+
+    @Test func `a budget that lasts leaves it open`() async throws {
+        #expect(try await Self.obstacle(down: 20) == nil)
+        #expect(try await Self.obstacle(down: 20, below: 5) != nil)
+    }
+
+    @Test func `a workload that nobody has seen is no proof that all is well`() async throws {
+        let reason = try await Self.obstacle(down: 0, workload: "shop/queue")
+        #expect(reason == "nobody has seen a workload of the objective shop/queue in the last 1h")
+    }
+}

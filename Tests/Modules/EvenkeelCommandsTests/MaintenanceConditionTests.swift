@@ -1,0 +1,66 @@
+import ClusterModel
+import Foundation
+import Simulation
+import Testing
+
+extension ClusterFixture {
+    /// By node, the maintenance conditions that it has.
+    fileprivate func conditions(onlyTrue: Bool = true) async -> [String: [String]] {
+        let types = ["MaintenancePlanned", "MaintenanceInProgress", "DrainInProgress", "Drained"]
+        return await nodes().reduce(into: [:]) { all, node in
+            let shown = node.at("status.conditions").items.filter { !onlyTrue || $0.at("status") == "True" }
+            let own = shown.compactMap { $0.at("type").string }.filter(types.contains).sorted()
+            if !own.isEmpty { all[node.at("metadata.name").string ?? ""] = own }
+        }
+    }
+}
+
+extension EndToEndTests {
+    /// What the cluster itself tells of a run: conditions of nodes, and events on nodes and workloads.
+    struct MaintenanceConditionTests {
+        private static var cluster: FakeKubernetes {
+            var cluster = SSHClusterFixture.cluster()
+            cluster.options.serverVersion = Version(major: 1, minor: 37, patch: 0)
+            return cluster
+        }
+
+        @Test func `nodes show their maintenance while it lasts, and workloads why their pods move`() async throws {
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting, cluster: Self.cluster) { site in
+                try await site.whileStepWaits { node in
+                    // The conditions are written beside the run.
+                    while await site.conditions()[node] != ["Drained", "MaintenanceInProgress"] {
+                        try await Task.sleep(for: .milliseconds(20))
+                    }
+                    let shown = await site.conditions()
+                    #expect(
+                        shown.values.contains(["MaintenancePlanned"]) && shown[SSHClusterFixture.bystander] == nil,
+                        "\(shown)"
+                    )
+                }
+                #expect(await site.conditions().isEmpty)
+                let events = await site.events("MovedForMaintenance")
+                let web = try #require(events.first { $0.at("involvedObject.name") == "web" })
+                #expect(web.at("involvedObject.kind") == "Deployment" && web.at("metadata.namespace") == "shop")
+                #expect(web.at("involvedObject.uid").string?.isEmpty == false)
+            }
+        }
+
+        @Test func `a killed run's conditions are gone once it has gone on to its end`() async throws {
+            try await SSHClusterFixture.planned(cluster: Self.cluster) { site in
+                try await site.kill("run plan.json --verbose", at: ": uncordoned")
+                #expect(await !site.conditions().isEmpty)
+                try await site.finish("run plan.json")
+                #expect(await site.conditions().isEmpty)
+            }
+        }
+
+        @Test func `a node drained by hand says so until it is uncordoned`() async throws {
+            try await APIOnlyFixture.with(cluster: Self.cluster) { site in
+                try await site.run("drain worker-1")
+                #expect(await site.conditions(onlyTrue: false) == ["worker-1": ["Drained"]])
+                try await site.run("uncordon worker-1")
+                #expect(await site.conditions(onlyTrue: false).isEmpty)
+            }
+        }
+    }
+}

@@ -1,0 +1,309 @@
+import ClusterModel
+import Foundation
+import Planning
+import Reporting
+import TestSupport
+import Testing
+
+@testable import EvenkeelCommands
+
+/// The screen of `evenkeel plan`, laid out for terminals of several widths.
+struct PlanTextRendererTests {
+    private static let plans = ["small": plan(.small()), "fleet": plan(.fleet()), "blocked": plan(.blocked())]
+
+    private static func plan(
+        _ cluster: Cluster,
+        waivers: [Waiver] = [],
+        _ goal: PlanRequest.PlanKind = .service
+    ) -> Plan {
+        Planner(
+            cluster: cluster,
+            policy: MaintenancePolicy(waivers: waivers),
+            campaign: PlanRequest(purpose: goal),
+            playbook: goal == .service ? AttachedPlaybook(file: "reboot.yaml", text: "") : nil,
+            createdAt: Instant(milliseconds: 1_782_896_400_000)
+        ).plan()
+    }
+
+    private static func text(_ plan: Plan, _ style: TextLayoutOptions = TextLayoutOptions()) -> String {
+        let next = NextCommandHint.run(file: "plan.json", options: ["--config", "site of Kim.yaml"])
+        return PlanTextRenderer(plan: plan, notes: PlanNotes(), next: next, style: style).text
+    }
+
+    /// - Returns: the number of lines.
+    private func expectFit(_ name: String, _ style: TextLayoutOptions) throws -> Int {
+        let text = Self.text(try #require(Self.plans[name]), style)
+        let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
+        // A command is never broken, so that it can be copied.
+        #expect(lines.filter { $0.count > style.width && !$0.contains("kubectl ") }.isEmpty)
+        try GoldenFile.expect(
+            text + "\n",
+            is: "screen-plan-\(name)-\(style.isVerbose ? "verbose-" : "")\(style.width).txt"
+        )
+        return lines.count
+    }
+
+    @Test(arguments: ["small", "fleet", "blocked"], [80, 100, 200])
+    func `the screen of a plan fits the terminal, on two screens at most`(name: String, width: Int) throws {
+        #expect(try expectFit(name, TextLayoutOptions(width: width)) <= 60)
+    }
+
+    @Test func `a verbose one fits its width`() throws {
+        _ = try expectFit("blocked", TextLayoutOptions(width: 100, isVerbose: true))
+    }
+
+    @Test func `every pod of a shared cause is named with its node`() {
+        let text = Self.text(Self.plan(.bare()))
+        for name in ["shop/debug-anna on w-1", "shop/debug-ben on w-2"] { #expect(text.contains(name), "\(text)") }
+    }
+
+    /// Each of them needs another amount of room.
+    @Test(arguments: [(false, 3), (true, 5)])
+    func `pods of a shared cause are told with what each of them lacks`(isVerbose: Bool, told: Int) {
+        let text = Self.text(Self.plan(.crowded()), TextLayoutOptions(isVerbose: isVerbose)).singleSpaced
+        let known = (9...13).filter { text.contains("it asks for \($0) cores") }
+        #expect(known.count == told, "\(text)")
+        for name in ["a", "b", "c", "d", "e"] { #expect(text.contains("shop/\(name)"), "\(text)") }
+    }
+
+    @Test(arguments: [("w-1", 1), ("w-2", 2), ("w-3", 1)])
+    func `a pod that moves twice is named with the wave of the finding's node`(node: String, number: Int) {
+        let pod = PodID(namespace: "shop", name: "dns")
+        let waves = [("w-1", "w-2"), ("w-2", "w-2")].enumerated().map { index, way in
+            Wave(number: index + 1, rounds: 1, nodes: [way.0], moves: [PlannedMove(pod: pod, from: way.0, to: way.1)])
+        }
+        let finding = Finding(rule: .noRoom, severity: .warning, node: node, pod: pod, message: "no room", fix: "more")
+        let lines = PlanWarningsRenderer([finding], in: waves, isVerbose: false).paragraphs(TextLayoutOptions())
+            .flatMap(\.self)
+        #expect(lines.first == "no room (wave \(number)) [no-room]")
+    }
+
+    @Test func `a headline counts all pods, also those that no line names`() {
+        let findings = [1, 2].map { count in
+            var finding = Finding(rule: .toleratesCordon, severity: .note, pods: count, message: "some", fix: "none")
+            (finding.node, finding.pod) = ("w-\(count)", PodID(namespace: "shop", name: "agent-\(count)"))
+            return finding
+        }
+        let lines = PlanWarningsRenderer(findings, isVerbose: true).paragraphs(TextLayoutOptions(isVerbose: true))
+            .flatMap(\.self)
+        #expect(lines.first == "3 pods may come back to the nodes that they left [tolerates-cordon]")
+    }
+
+    @Test func `what is true for all pods of a shared cause is told once, with the name that its fix needs`() {
+        let text = Self.text(Self.plan(.pinned())).singleSpaced
+        #expect(text.ranges(of: "shop/es lets 1 go at once, and 2 would be away").count == 1, "\(text)")
+        #expect(text.contains("the same is true for shop/es-2 on w-1"), "\(text)")
+        #expect(text.contains("let the PDB shop/es allow 2"), "\(text)")
+    }
+
+    /// The only database lies on a disk of its node, as do twenty members of a search engine.
+    @Test func `a workload that is down as long as its node comes before pods that others stand in for`() throws {
+        let text = Self.text(Self.plan(.anchored(["postgres"], members: 20))).singleSpaced
+        let outage = try #require(text.firstRange(of: "StatefulSet shop/postgres is down for 2 min 30 s to 13 min"))
+        let others = try #require(text.firstRange(of: "20 pods will be away until their own nodes are back"))
+        #expect(outage.lowerBound < others.lowerBound, "\(text)")
+    }
+
+    @Test func `every workload that is down as long as its node is named with its time`() {
+        let names = (1...9).map { "db\($0)" }
+        let text = Self.text(Self.plan(.anchored(names, members: 5))).singleSpaced
+        #expect(text.contains("9 workloads will be down until their nodes are back"), "\(text)")
+        for name in names { #expect(text.contains("shop/\(name) for 2 min 30 s to 13 min"), "\(text)") }
+    }
+
+    /// A waiver names the workload, and each pod blocks its own node.
+    @Test func `pods of one workload that each block their node are all named with it`() {
+        let text = Self.text(Self.plan(.vetoed())).singleSpaced
+        #expect(text.contains("3 pods must not be evicted now"), "\(text)")
+        #expect(text.contains("shop/mongodb-1 on w-1 is not to be evicted"), "\(text)")
+        #expect(text.contains("the same is true for shop/mongodb-2 on w-2, shop/mongodb-3 on w-3"), "\(text)")
+        #expect(!text.contains("wait until it has ended"), "\(text)")
+    }
+
+    @Test func `a default budget that blocks many nodes is a cause of its own, with their number`() {
+        let text = Self.text(Self.plan(.unready()), TextLayoutOptions(width: 200))
+        for workload in ["web", "api"] {
+            #expect(text.contains("the default budget of StatefulSet shop/\(workload) (maxUnavailable 1)"), "\(text)")
+        }
+        #expect(text.contains("13 more (--verbose)"), "\(text)")
+    }
+
+    @Test func `a plan file reads as an encoder writes it, whatever its pods are called`() throws {
+        var odd = Self.plan(.small())
+        odd.waves[0].moves.append(PlannedMove(pod: PodID(namespace: "a", name: "sa\"y\\ ü"), from: "w", to: "w"))
+        for plan in Array(Self.plans.values) + [odd] {
+            let document = PlanDocument(plan: plan, notes: PlanNotes())
+            #expect(try document.text == Console.json(document))
+        }
+    }
+
+    @Test(arguments: plans.keys.sorted())
+    func `the page of a plan is in Korean throughout, also out of a file`(name: String) throws {
+        let plan = try #require(Self.plans[name])
+        let file = try Console.json(PlanDocument(plan: plan, notes: PlanNotes()))
+        let stored = try JSONDecoder().decode(PlanFile.self, from: Data(file.utf8)).plan()
+        for plan in [plan, stored] {
+            let page = ChangeRequestDocument(PlanDocument(plan: plan, notes: PlanNotes()), file: nil, language: .ko)
+                .html
+            #expect(page.contains("<html lang=\"ko\">"))
+            let entries = page.matches(of: /<(?:li|h2|p)>(.+?)<\//).map { String($0.1) }
+            let hangul: ClosedRange<Unicode.Scalar> = "가"..."힣"
+            let foreign = entries.filter { !$0.unicodeScalars.contains(where: hangul.contains) }
+            #expect(!entries.isEmpty && foreign.isEmpty, "\(foreign)")
+        }
+    }
+
+    @Test func `only waivers that count are said to be accepted, each with its day as it was typed`() throws {
+        for names in [["debug-anna", "debug-ben"], ["debug-ben", "gone"]] {
+            let waivers = try names.map { try Waiver(text: "bare-pod shop/\($0) until 2027-03-01: old") }
+            let text = Self.text(Self.plan(.bare(), waivers: waivers))
+            #expect(text.contains("bare-pod shop/debug-ben until 2027-03-01: old"), "\(text)")
+            #expect(!text.contains("2027-03-02") && !text.contains("shop/gone"), "\(text)")
+        }
+    }
+
+    @Test(arguments: [
+        ("Service", "No service loses more than it may."), ("Deployment", "No PodDisruptionBudget is broken."),
+    ])
+    func `the promise has the words of the orchestrator`(kind: String, promise: String) {
+        let nodes = ["w-1", "w-2", "w-3"]
+        let cluster = Cluster(nodes).with(kind, "web", on: nodes) { if kind == "Service" { $0.owner?.kind = kind } }
+        #expect(Self.text(Self.plan(cluster)).contains(promise))
+    }
+
+    @Test(arguments: [(true, ""), (false, " --powered-off worker-1")])
+    func `the command that starts a replacement confirms that a silent machine is off`(isReady: Bool, end: String) {
+        var cluster = Cluster.small()
+        var node = cluster.nodes[0]
+        node.ready = isReady
+        cluster.apply(.node(node))
+        let text = Self.text(Self.plan(cluster, .replace(node: "worker-1", with: nil)))
+        #expect(text.contains("evenkeel run plan.json --config 'site of Kim.yaml'\(end)\n"), "\(text)")
+    }
+
+    @Test func `no command starts a plan that a run would refuse`() {
+        var anonymous = Self.plan(.small())
+        anonymous.namesReplacedAt = anonymous.createdAt
+        #expect(Self.text(anonymous).contains("evenkeel verify plan.json --names"))
+        var half = Self.plan(.small())
+        half.campaign.nodeNames = ["worker-1", "cp-1"]
+        let (old, new) = (Version(major: 1, minor: 35, patch: 1), Version(major: 1, minor: 36, patch: 2))
+        half.campaign.step = TrialPhase(.trial, from: old, to: new)
+        #expect(Self.text(half).contains("cp-1 is skipped"))
+        for plan in [anonymous, half] { #expect(!Self.text(plan).contains("evenkeel run plan.json")) }
+    }
+
+    @Test(arguments: Finding.Rule.allCases)
+    func `every rule has words for several findings, which speak of several things`(rule: Finding.Rule) {
+        #expect(FindingHeadline.all[rule] != nil)
+        for severity in [Finding.Severity.obstacle, .warning] {
+            let words = FindingHeadline.of(rule, severity).text(2).description.split { !$0.isLetter }
+            #expect(!words.contains { ["it", "its"].contains($0) }, "\(words)")
+        }
+    }
+}
+
+extension String {
+    /// As one line, however it was wrapped.
+    fileprivate var singleSpaced: String { split(whereSeparator: \.isWhitespace).joined(separator: " ") }
+}
+
+extension Cluster {
+    /// Empty machines.
+    fileprivate init(_ names: [String], cpu: Int64 = 8000, cordoned: [String] = []) {
+        let room = Resources(cpu: cpu, memory: 1 << 34, ephemeralStorage: 1 << 34, pods: 40)
+        var nodes = names.map { Node(name: $0, labels: ["kubernetes.io/hostname": $0], allocatable: room) }
+        for index in nodes.indices { nodes[index].unschedulable = cordoned.contains(names[index]) }
+        self.init(nodes: nodes)
+    }
+
+    /// One more workload, with a pod on each of these nodes and perhaps a budget.
+    fileprivate func with(
+        _ kind: String,
+        _ name: String,
+        in namespace: String = "shop",
+        on homes: some Collection<String>,
+        budget rule: DisruptionBudget.Rule? = nil,
+        _ change: (inout Pod) -> Void = { _ in }
+    ) -> Cluster {
+        var cluster = self
+        let id = WorkloadID(kind: kind, namespace: namespace, name: name)
+        cluster.apply(.workload(Workload(id: id, replicas: homes.count)))
+        for (number, node) in zip(1..., homes) {
+            var pod = Pod(id: PodID(namespace: namespace, name: "\(name)-\(number)"), labels: ["app": name], node: node)
+            (pod.requests.cpu, pod.owner, pod.workload) = (100, OwnerReference(kind: "ReplicaSet", name: name), id)
+            change(&pod)
+            cluster.apply(.pod(pod))
+        }
+        let (budget, selector) = (BudgetID(namespace: namespace, name: name), LabelSelector(matchLabels: ["app": name]))
+        if let rule { cluster.apply(.budget(DisruptionBudget(id: budget, selector: selector, rule: rule))) }
+        return cluster
+    }
+
+    /// Pods without a controller, by their node.
+    private func with(debuggers: [String: String]) -> Cluster {
+        withPods(pods + debuggers.map { Pod(id: PodID(namespace: "shop", name: "debug-\($1)"), node: $0) })
+    }
+
+    private static func pin(_ pod: inout Pod) { pod.nodeSelector = ["kubernetes.io/hostname": pod.node ?? ""] }
+    private static let thirty = (1...30).map { "worker-\($0)" }
+
+    /// Workloads of one, two and three replicas, spread over nodes in turn.
+    private static func busy(_ names: [String], workloads count: Int, cordoned: [String] = []) -> Cluster {
+        (0..<count).reduce(Cluster(names, cordoned: cordoned)) { cluster, number in
+            let homes = (0...(number % 3)).map { names[(number * 5 + $0 * 11) % names.count] }
+            let rule: DisruptionBudget.Rule? = homes.count > 1 ? .maxUnavailable(.count(1)) : nil
+            let (name, team) = ("app-\(1000 + number)", "team-\(number % 7 + 1)")
+            return cluster.with("Deployment", name, in: team, on: homes, budget: rule) {
+                $0.hasEmptyDir = number % 4 == 1
+            }
+        }
+    }
+
+    fileprivate static func small() -> Cluster { busy((1...6).map { "worker-\($0)" }, workloads: 4) }
+
+    fileprivate static func fleet() -> Cluster { busy((1...200).map { "node-\(10_000 + $0)" }, workloads: 300) }
+
+    /// Budgets that never allow an eviction, pods without a controller, and cordons of other people.
+    fileprivate static func blocked() -> Cluster {
+        busy(thirty, workloads: 40, cordoned: ["worker-29", "worker-30"])
+            .with("Deployment", "imageproxy", on: thirty[2..<12], budget: .minAvailable(.percent(100)))
+            .with("StatefulSet", "tokenizer", in: "payments", on: thirty[8..<16], budget: .maxUnavailable(.count(0)))
+            .with(debuggers: ["worker-21": "anna", "worker-22": "ben", "worker-23": "kim"])
+    }
+
+    /// Two workloads without a budget, of which one pod each is not ready; they may need a majority.
+    fileprivate static func unready() -> Cluster {
+        Cluster(thirty).with("StatefulSet", "web", on: thirty) { $0.ready = $0.id.name != "web-5" }
+            .with("StatefulSet", "api", on: thirty[9..<29]) { $0.ready = $0.id.name != "api-11" }
+    }
+
+    /// Five machines of 16 cores, each with a pod that takes more than half of it.
+    fileprivate static func crowded() -> Cluster {
+        zip(1..., ["a", "b", "c", "d", "e"]).reduce(Cluster((1...5).map { "w-\($0)" }, cpu: 16_000)) { cluster, app in
+            cluster.with("Deployment", app.1, on: ["w-\(app.0)"]) { $0.requests.cpu = 8_000 + 1_000 * Int64(app.0) }
+        }
+    }
+
+    /// Two pods that may run on one machine only, of which their budget lets one be away.
+    fileprivate static func pinned() -> Cluster {
+        Cluster(["w-1", "w-2"]).with("StatefulSet", "es", on: ["w-1", "w-1"], budget: .maxUnavailable(.count(1)), pin)
+    }
+
+    /// Pods that may run on their own machine only: workloads of one pod each, and members of a larger one.
+    fileprivate static func anchored(_ names: [String], members: Int) -> Cluster {
+        let machines = (1...max(names.count, members)).map { "w-\($0)" }
+        let search = Cluster(machines).with("StatefulSet", "es", on: machines.prefix(members), pin)
+        return zip(names, machines).reduce(search) { $0.with("StatefulSet", $1.0, on: [$1.1], pin) }
+    }
+
+    /// Three members of a database that Karpenter may not evict.
+    fileprivate static func vetoed() -> Cluster {
+        let names = ["w-1", "w-2", "w-3"]
+        return Cluster(names).with("StatefulSet", "mongodb", on: names) { $0.veto = .doNotDisrupt }
+    }
+
+    fileprivate static func bare() -> Cluster {
+        Cluster(["w-1", "w-2", "w-3"]).with(debuggers: ["w-1": "anna", "w-2": "ben"])
+    }
+}

@@ -1,0 +1,202 @@
+import ClusterModel
+import Execution
+import Planning
+import Rollout
+import Support
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import EvenkeelCommands
+
+/// The living table and the lines above it, as characters.
+struct RunProgressDisplayTests {
+    private static let start = Instant(milliseconds: 1_782_896_400_000)
+
+    private static func node(_ name: String, _ phase: NodePhase, left: Int?, after seconds: Int?) -> NodeRunStatus {
+        let since = seconds.map { start + .seconds($0) }
+        var node = NodeRunStatus(node: name, phase: phase, isCordoned: phase != .waiting, podsLeft: left, since: since)
+        if phase == .servicing { node.step = "install kubelet and kubectl" }
+        if phase == .draining { node.wait = refusal }
+        return node
+    }
+
+    private static let refusal = WaitDescription(
+        "data/postgres-0: The disruption budget postgres needs 2 healthy pods and has 2 currently",
+        since: start + .seconds(150)
+    )
+
+    private static let busy = RunProgressTable(
+        standing: RunStatus(
+            at: start,
+            startedAt: start,
+            wave: 4,
+            waves: 10,
+            done: 12,
+            total: 30,
+            nodes: [
+                node("worker-1", .returned, left: 0, after: 170),
+                node("worker-2", .draining, left: 7, after: 140),
+                node("worker-3", .servicing, left: 0, after: 60),
+                node("worker-4.rack-7.seoul.example.com", .verifying, left: 2, after: 185),
+                node("worker-5", .waiting, left: 4, after: nil),
+                node("worker-6", .failed, left: nil, after: 120),
+                node("worker-7", .admitted, left: nil, after: 199),
+            ]
+        ),
+        title: "Upgrade to v1.36.2",
+        estimate: TimeEstimate(low: 3600, high: 14_400),
+        watch: watch
+    )
+
+    /// One that has seen the whole run wait.
+    private static var watch: RunProgressTracker {
+        var watch = RunProgressTracker()
+        let gate = RunWaitReason.gate(name: "smoke", reason: "", until: start)
+        watch.take(gate, "gate “smoke” is closed", at: start + .seconds(120))
+        return watch
+    }
+
+    @Test(arguments: [
+        ("200", 200, 30), ("100", 100, 30), ("80", 80, 30), ("narrow", 44, 30), ("short", 80, 7), ("tiny", 12, 3),
+    ])
+    func `the table of a wave fits the terminal`(name: String, columns: Int, rows: Int) throws {
+        let lines = Self.busy.lines(at: Self.start + .seconds(200), in: TerminalSize(columns: columns, rows: rows))
+        #expect(lines.allSatisfy { $0.count < columns } && lines.count < rows)
+        try GoldenFile.expect(lines.map { $0 + "\n" }.joined(), is: "board-\(name).txt")
+    }
+
+    @Test func `frames leave the lines as history and the last table only`() {
+        var terminal = TestTerminal()
+        var screen = LiveTableScreen()
+        let size = TerminalSize(columns: 20, rows: 10)
+        terminal.write(screen.frame(history: ["first"], table: ["head", "a 1"], in: size))
+        terminal.write(screen.frame(history: [], table: ["head", "a 2", "b 1"], in: size))
+        terminal.write(screen.frame(history: ["second", "third"], table: ["head", "b 2"], in: size))
+        #expect(terminal.lines == ["first", "second", "third", "head", "b 2"])
+        terminal.write(screen.frame(history: ["the end"], table: [], in: size))
+        #expect(terminal.lines == ["first", "second", "third", "the end"])
+    }
+
+    @Test func `a table that a narrower terminal has wrapped is erased whole`() {
+        var screen = LiveTableScreen()
+        _ = screen.frame(history: [], table: ["0123456789", "abc"], in: TerminalSize(columns: 20, rows: 10))
+        let frame = screen.frame(history: ["x"], table: [], in: TerminalSize(columns: 4, rows: 10))
+        // Three rows of four columns, and one.
+        #expect(frame == "\r\u{1B}[4A\u{1B}[Jx\n")
+    }
+
+    @Test func `nothing is written where nothing has changed`() {
+        var screen = LiveTableScreen()
+        let size = TerminalSize(columns: 20, rows: 10)
+        _ = screen.frame(history: [], table: ["same"], in: size)
+        #expect(screen.frame(history: [], table: ["same"], in: size).isEmpty)
+    }
+
+    @Test func `a wait says why and for how long`() {
+        func lines(_ wait: RunWaitReason) -> [String] { RunLogFormatter().lines(for: .waiting(wait, at: Self.start)) }
+        let spent = "09:00:00  wave 4: cannot start yet: budget shop/web is spent; "
+        let unproven = RunWaitReason.unproven(
+            wave: 4,
+            reason: "budget shop/web is spent",
+            until: Self.start + .seconds(900)
+        )
+        #expect(lines(unproven) == [spent + "waits until 09:15:00 (another 15 min), then halts safely"])
+        let blind = "09:00:00  cannot reach the API: connection refused; no new node starts until it answers"
+        #expect(lines(.unreadable(reason: "connection refused")) == [blind])
+    }
+
+    /// What is written of these events, one each second.
+    private func told(_ events: [RunEvent], _ verbosity: Verbosity, of plan: Plan? = nil) async throws -> [String] {
+        let written = Mutex("")
+        let progress = RunProgressDisplay(verbosity, of: plan, terminal: nil, time: MonotonicWallClock()) { text in
+            written.withLock { $0 += text }
+        }
+        try await progress.during {
+            for (second, event) in events.enumerated() {
+                progress.tell(.event(event, at: Self.start + .seconds(second)))
+            }
+        }
+        return written.withLock { $0 }.split(separator: "\n").map(String.init)
+    }
+
+    private let pod = PodID(namespace: "shop", name: "cart-1")
+
+    @Test(arguments: [(Verbosity.normal, 2), (.verbose, 3), (.quiet, 0)])
+    func `a pod that waits is told of again only with another reason`(verbosity: Verbosity, count: Int) async throws {
+        let refusals = ["a checkout is going on", "a checkout is going on", "the budget is spent"].map {
+            RunEvent.evictionRefused(node: "n", pod: pod, uid: "1", reason: $0, retryAt: Self.start + .seconds(30))
+        }
+        #expect(try await told(refusals, verbosity).count == count)
+    }
+
+    @Test func `a node's way is one line, and single pods are told of on request only`() async throws {
+        let (campaign, policy, now) = (PlanRequest(purpose: .service), MaintenancePolicy(), Self.start)
+        let none = PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
+        let plan = Plan(campaign: campaign, policy: policy, createdAt: now, waves: [], findings: [], bounds: none)
+        let events: [RunEvent] = [
+            .cordoned(node: "n"), .evictionAdmitted(node: "n", pod: pod, uid: "1"), .drained(node: "n"),
+            .verified(node: "n"), .uncordoned(node: "n"),
+        ]
+        let lines = try await told(events, .normal, of: plan)
+        #expect(lines.count == 2 && lines.last == "09:00:04  n: uncordoned, back in service after 4 s")
+        #expect(try await told(events, .verbose, of: plan).count == 5)
+    }
+
+    @Test func `the time that is left follows what the first nodes took`() {
+        var left = RemainingTimeEstimator(estimate: TimeEstimate(low: 600, high: 3600))
+        #expect(left.text(at: Self.start, done: 5, of: 10) == "5 min to 30 min left")
+        left.start = RunStatus.SessionStart(at: Self.start, done: 1)
+        #expect(left.text(at: Self.start + .seconds(240), done: 5, of: 10) == "about 5 min left")
+        #expect(left.text(at: Self.start, done: 10, of: 10) == nil)
+    }
+
+    @Test func `what a step wrote cannot move the cursor`() {
+        let report = StepReport(name: "a", outcome: .failed, failure: "\u{1B}[2Jgone\nforged line")
+        let event = RunUpdate.event(.stepFinished(node: "n", step: 0, report: report), at: Self.start)
+        #expect(RunLogFormatter().lines(for: event) == ["09:00:00  n: a:  [2Jgone forged line"])
+    }
+
+    @Test func `a step's output is shown on request only`() {
+        let report = StepReport(name: "a", outcome: .done, output: "one\ntwo\n")
+        let event = RunUpdate.event(.stepFinished(node: "n", step: 0, report: report), at: Self.start)
+        #expect(RunLogFormatter().lines(for: event).count == 1)
+        let verbose = RunLogFormatter(isVerbose: true).lines(for: event)
+        #expect(verbose.suffix(2) == ["09:00:00  n: a | one", "09:00:00  n: a | two"])
+    }
+}
+
+/// As much of a terminal as the frames use: lines, a cursor that goes up, and erasing below it.
+private struct TestTerminal {
+    private var rows: [String] = []
+    private var row = 0
+
+    var lines: [String] { rows.filter { !$0.isEmpty } }
+
+    mutating func write(_ text: String) {
+        var rest = text[...]
+        while let character = rest.popFirst() {
+            switch character {
+            case "\n": row += 1
+            case "\r": break
+            case "\u{1B}": obey(&rest)
+            default: put(character)
+            }
+        }
+    }
+
+    private mutating func put(_ character: Character) {
+        while rows.count <= row { rows.append("") }
+        rows[row].append(character)
+    }
+
+    private mutating func obey(_ rest: inout Substring) {
+        let sequence = rest.prefix { !$0.isLetter }
+        rest = rest.dropFirst(sequence.count)
+        switch rest.popFirst() {
+        case "A": row -= Int(sequence.dropFirst()) ?? 1
+        case "J": rows.removeSubrange(min(row, rows.count)...)
+        default: Issue.record("a sequence that the test does not know")
+        }
+    }
+}

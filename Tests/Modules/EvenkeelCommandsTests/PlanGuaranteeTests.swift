@@ -1,0 +1,62 @@
+import ClusterModel
+import Foundation
+import Simulation
+import TestSupport
+import Testing
+
+extension EndToEndTests {
+    /// What plans promise, tried with the built program.
+    struct PlanGuaranteeTests {
+        @Test func `the canary command of the first upgrade gives a plan on the demo's cluster`() async throws {
+            let page = try MarkdownPage(path: "docs/first-upgrade.md")
+            let code = page.lines.filter { $0.kind == .code }.map {
+                (place: "\(page.path):\($0.number)", text: $0.text)
+            }
+            let command = try #require(CommandLineText.all(in: code).first { $0.text.contains("--canary") })
+            let line = command.words.dropFirst().joined(separator: " ")
+            let playbooks = Project.file("playbooks").path
+            try await APIOnlyFixture.with(cluster: .demo(seed: 1, startingAt: SSHClusterFixture.now)) { site in
+                try FileManager.default.createSymbolicLink(
+                    atPath: site.scratch.path("playbooks"),
+                    withDestinationPath: playbooks
+                )
+                for line in [line] + (2...4).map({ "plan maintenance --canary 1:10m --max-out \($0)" }) {
+                    try await site.run(line).prints("All 12 nodes", "canary, watched for 10 min").omits("proof")
+                }
+            }
+        }
+
+        /// - Parameter annotation: what a colleague writes on the node after the plan was made.
+        @Test(arguments: ["example.com/note", Node.cordonOwnerAnnotation, MaintenanceHold.annotation])
+        func `a run accepts the author's cordon, and no later cordon or hold of a colleague`(
+            annotation: String
+        ) async throws {
+            try await SSHClusterFixture.with { site in
+                try await site.run("cordon worker-1")
+                try await site.plan()
+                let value = annotation == MaintenanceHold.annotation ? "2099-01-01T00:00Z month-end run" : "lee@bastion"
+                await site.annotate("worker-1", FakeAPIJSONValue([annotation: value]))
+                let isOwn = annotation == "example.com/note"
+                try await site.run("verify plan.json", exits: isOwn ? 0 : 1)
+                try await site.run("run plan.json", exits: nil)
+                #expect(
+                    site.serviced == (isOwn ? SSHClusterFixture.workers : Array(SSHClusterFixture.workers.dropFirst()))
+                )
+                #expect(await site.cordoned() == ["worker-1"])
+            }
+        }
+
+        @Test(arguments: [false, true])
+        func `an abort says that maintain will try the same playbook again, unless it is paused`(
+            isPaused: Bool
+        ) async throws {
+            try await SSHClusterFixture.planned(script: "exit 1") { site in
+                try site.configure("maintenance: [{name: patch, playbook: count.yaml, paused: \(isPaused)}]")
+                try await site.run("run plan.json", exits: 4)
+                let result = try await site.run("abort", exits: nil).says("is aborted")
+                let isTold = result.errors.contains("will try patch again") && result.errors.contains("`paused: true`")
+                #expect(isTold != isPaused)
+            }
+        }
+    }
+}

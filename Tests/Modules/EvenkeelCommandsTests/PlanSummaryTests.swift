@@ -1,0 +1,54 @@
+import Foundation
+import Simulation
+import TestSupport
+import Testing
+
+/// The end of a plan that is longer than the screen, on a cluster of thirty nodes.
+struct PlanSummaryTests {
+    private static let snapshot = Project.file("Benchmarks/Data/thirty-nodes.json")
+
+    /// The same cluster with a PodDisruptionBudget that lets nothing go.
+    private static func blocked(by budget: String) throws -> String {
+        var list = try FakeAPIJSONValue(parsing: String(contentsOf: snapshot, encoding: .utf8))
+        var items = list.at("items").items
+        for index in items.indices where items[index].at("kind") == "PodDisruptionBudget" {
+            guard items[index].at("metadata.name").string == budget else { continue }
+            items[index]["spec", "minAvailable"] = nil
+            items[index]["spec", "maxUnavailable"] = 0
+        }
+        list["items"] = .array(items)
+        return list.text
+    }
+
+    private static func plannedNodes(_ file: String, in scratch: ScratchFolder) async throws -> Set<String> {
+        let plan = try await scratch.run("plan maintenance --snapshot \(file) --output json", exits: nil).json
+        return Set(plan.at("waves.nodes").items.flatMap(\.strings))
+    }
+
+    @Test func `nodes that have had their turn are skipped, also if one of them is gone`() async throws {
+        try await ScratchFolder.with { scratch in
+            try FileManager.default.copyItem(atPath: Self.snapshot.path, toPath: scratch.path("all.json"))
+            let all = try await Self.plannedNodes("all.json", in: scratch)
+            let rest = try await Self.plannedNodes("all.json --served node-001 --served gone", in: scratch)
+            #expect(all.contains("node-001") && rest == all.subtracting(["node-001"]))
+        }
+    }
+
+    @Test func `the last lines hold the verdict and the fix that frees most nodes, and it frees those that it names`()
+        async throws
+    {
+        try await ScratchFolder.with { scratch in
+            try scratch.write(Self.blocked(by: "tokenizer"), to: "blocked.json")
+            let text = try await scratch.run("plan maintenance --snapshot blocked.json", exits: nil).output
+            let end = Array(text.split(separator: "\n").suffix(3))
+            let planned = try await Self.plannedNodes("blocked.json", in: scratch)
+            #expect(end[0].hasPrefix("PARTLY  ") && end[0].contains(" of 30 nodes can be maintained"), "\(end)")
+            #expect(end[1] == "Fix payments/tokenizer [impossible-budget]: set maxUnavailable to 1")
+            #expect(end.allSatisfy { $0.count <= 100 })
+            let named = Set(end[2].matches(of: /node-\d+/).map { String($0.0) })
+            #expect(named.count >= 5 && named.isDisjoint(with: planned), "\(end)")
+            try FileManager.default.copyItem(atPath: Self.snapshot.path, toPath: scratch.path("fixed.json"))
+            #expect(named.isSubset(of: try await Self.plannedNodes("fixed.json", in: scratch)))
+        }
+    }
+}

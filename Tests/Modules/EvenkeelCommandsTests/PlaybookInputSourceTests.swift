@@ -1,0 +1,159 @@
+import ArgumentParser
+import ClusterModel
+import Config
+import Execution
+import Foundation
+import Planning
+import Rollout
+import Support
+import Testing
+
+@testable import EvenkeelCommands
+
+/// Where the values of a playbook's inputs come from, and that secrets stay secret.
+struct PlaybookInputSourceTests {
+    private static let text = """
+        name: patch
+        inputs:
+          MIRROR: {default: "http://mirror"}
+          TOKEN: {secret: true, required: true, description: for the registry}
+        steps:
+          - {name: install, run: "true"}
+
+        """
+
+    private func plan(_ playbook: String = Self.text) -> Plan {
+        var plan = HopPlanner(
+            cluster: .init(nodes: []),
+            policy: MaintenancePolicy(),
+            campaign: PlanRequest(purpose: .service),
+            playbook: AttachedPlaybook(file: "patch.yaml", text: playbook, inputs: ["MIRROR": "http://own"]),
+            createdAt: .init(milliseconds: 0)
+        ).plan()
+        plan.waves = []
+        return plan
+    }
+
+    private func options(_ arguments: String...) throws -> PlaybookInputOptions {
+        try RunInputOptions.parse(arguments).given(at: .default)
+    }
+
+    /// What the playbook gets from a file with this text.
+    private func work(file text: String, mode: Int = 0o600, _ more: String = "") async throws -> PlaybookWithInputs {
+        try await ScratchFolder.with { scratch in
+            let words = "--input-file \(try scratch.write(text, to: "secrets", mode: mode)) \(more)".words
+            return try PlaybookWithInputs(plan(), RunInputOptions.parse(words).given(at: .default), ask: nil)
+        }
+    }
+
+    @Test func `a file gives secrets, and the last word on the others`() async throws {
+        let text = "# for the registry\n\nTOKEN='a=b # c'\nMIRROR=http://file\n"
+        let work = try await work(file: text, "--input MIRROR=http://line")
+        #expect(work.inputs == ["TOKEN": "a=b # c", "MIRROR": "http://file"])
+        #expect(work.secrets == ["a=b # c"])
+    }
+
+    @Test func `quotes around a whole value are no part of it`() async throws {
+        let work = try await work(file: "TOKEN=\"a'b\"\nMIRROR='http://\"x\"'\n")
+        #expect(work.inputs == ["TOKEN": "a'b", "MIRROR": "http://\"x\""])
+    }
+
+    @Test func `the site's own file gives the secrets that nobody else gives, and no more`() async throws {
+        try await ScratchFolder.with { scratch in
+            let text = "TOKEN=kept\nMIRROR=http://kept\nOTHER=of another playbook\n"
+            let site = Settings(secrets: try scratch.write(text, to: "secrets", mode: 0o600))
+            let work = try PlaybookWithInputs(plan(), RunInputOptions.parse([]).given(at: site), ask: nil)
+            #expect(work.inputs == ["TOKEN": "kept", "MIRROR": "http://own"])
+            let own = try scratch.write("TOKEN=given\n", to: "given", mode: 0o600)
+            let given = try RunInputOptions.parse(["--input-file", own]).given(at: site)
+            #expect(try PlaybookWithInputs(plan(), given, ask: nil).inputs["TOKEN"] == "given")
+        }
+    }
+
+    @Test(arguments: [0o640, 0o604, 0o644, 0o660])
+    func `a file that others can read is refused`(mode: Int) async {
+        let error = await #expect(throws: UserError.self) { try await work(file: "TOKEN=x\n", mode: mode) }
+        #expect(error?.description.contains("chmod 600") == true)
+    }
+
+    @Test func `a line that is no pair is told by its number, not by what may be a secret`() async {
+        let error = await #expect(throws: UserError.self) { try await work(file: "MIRROR=a\n\nhunter2\n") }
+        #expect(error?.description.contains("secrets:3") == true)
+        #expect(error?.description.contains("hunter2") == false)
+    }
+
+    @Test func `a secret on the command line is refused, whatever it is`() throws {
+        let error = #expect(throws: UserError.self) {
+            try PlaybookWithInputs(plan(), options("--input", "TOKEN=hunter2"), ask: nil)
+        }
+        #expect(error?.isUsage == true)
+        #expect(error?.description.contains("--input-file") == true)
+        #expect(error?.description.contains("hunter2") == false)
+    }
+
+    @Test func `a secret that nobody gave is asked for once, and only that`() throws {
+        var asked: [String] = []
+        let work = try PlaybookWithInputs(plan(), options()) { input in
+            asked.append(input.name)
+            return "typed"
+        }
+        #expect(asked == ["TOKEN"])
+        #expect(work.inputs == ["TOKEN": "typed", "MIRROR": "http://own"])
+    }
+
+    @Test func `where nobody can be asked, the missing secret is named with the way to give it`() throws {
+        let error = #expect(throws: UserError.self) { try PlaybookWithInputs(plan(), options(), ask: nil) }
+        #expect(error?.description.contains("TOKEN") == true)
+        #expect(error?.description.contains("--input-file") == true)
+    }
+
+    @Test func `an abort needs a secret only where a step has an undo`() throws {
+        let work = try PlaybookWithInputs(plan(), options(), abortsRun: true, ask: nil)
+        #expect(work.inputs == ["TOKEN": "", "MIRROR": "http://own"])
+        let undoable = Self.text.replacing(#"run: "true""#, with: #"run: "true", undo: "true""#)
+        #expect(throws: UserError.self) { try PlaybookWithInputs(plan(undoable), options(), abortsRun: true, ask: nil) }
+    }
+
+    @Test func `an edited playbook is told of, with the way to use it`() async throws {
+        try await ScratchFolder.with { scratch in
+            try scratch.write(Self.text, to: "patch.yaml")
+            let attached = AttachedPlaybook(file: "patch.yaml", in: scratch.folder, text: Self.text)
+            #expect(attached.changeNote(wayOut: "evenkeel abort") == nil)
+            try scratch.write(Self.text + "# corrected\n", to: "patch.yaml")
+            let note = try #require(attached.changeNote(wayOut: "evenkeel abort"))
+            #expect(note.hasPrefix("patch.yaml has changed since the plan was made"))
+            #expect(note.contains("`evenkeel abort`, then plan again"))
+            #expect(attached.changeNote(wayOut: nil)?.contains("abort") == false)
+            try scratch.remove("patch.yaml")
+            #expect(attached.changeNote(wayOut: nil) == nil)
+        }
+    }
+
+    @Test func `a file that changes between two nodes is told of once`() {
+        func hand(_ files: [String: String]?) -> RunEvent {
+            .takenUp(by: RunSession(who: "ops@a", process: 1, release: "1", plan: "", steps: [], files: files))
+        }
+        let first = UploadedFileTracker([hand(["a.deb": "1", "b.deb": "1"])])
+        let changes = first.changes(in: ["a.deb": "2", "b.deb": "1", "c.deb": "1"], abort: "evenkeel abort")
+        #expect(changes.count == 1 && changes.first?.hasPrefix("a.deb has changed") == true)
+        // A pause in which no file was brought forgets none.
+        let record = first.record(of: ["a.deb": "2"])
+        #expect(record == ["a.deb": "2", "b.deb": "1"])
+        #expect(
+            UploadedFileTracker([hand(["a.deb": "1"]), hand(record), hand(nil)]).changes(in: ["a.deb": "2"], abort: "")
+                .isEmpty
+        )
+    }
+
+    @Test func `nodes that are out and have got the old file are named, with the way out`() throws {
+        let hand = RunSession(who: "ops@a", process: 1, release: "1", plan: "", steps: [], files: ["a.deb": "1"])
+        let report = StepReport(name: "bring", outcome: .done)
+        let events: [RunEvent] = [
+            .takenUp(by: hand), .stepFinished(node: "w-1", step: 0, report: report), .uncordoned(node: "w-1"),
+            .stepFinished(node: "w-2", step: 0, report: report), .stepFinished(node: "w-3", step: 0, report: report),
+        ]
+        let memory = UploadedFileTracker(events, steps: ["w-1": [0], "w-2": [0], "w-3": [1]])
+        let note = try #require(memory.changes(in: ["a.deb": "2"], abort: "evenkeel abort").first)
+        #expect(note.contains("as on w-2: copy it there yourself") && note.contains("`evenkeel abort`"))
+    }
+}

@@ -1,0 +1,55 @@
+import Foundation
+import Testing
+
+/// What a rehearsal foretells, beside what a hundred real runs take on the practice cluster, in real time.
+@Suite(.enabled(if: SoakTestSettings.runs > 0, "set EVENKEEL_SOAK"), .timeLimit(.minutes(30)))
+struct PredictedDurationTests {
+    /// Seconds that a run took, and those that half of the rehearsed nights take at most, and nine in ten.
+    private typealias DurationSample = (length: Double, median: Double, ninetieth: Double)
+
+    /// Clusters side by side, with their runs one after another.
+    private static let sites = 20
+    private static let runs = 5
+    /// Runs that a rehearsal takes its times from.
+    private static let first = 3
+    /// From 4 to 12 seconds.
+    private static let script =
+        #"sleep "$(($(od -An -N1 -tu1 /dev/urandom) % 9 + 4))"; echo "$NODE" >> "$SERVICED""#
+
+    @Test func `nine in ten real runs end in the time that a rehearsal foretells`() async throws {
+        let runs = try await withThrowingTaskGroup(of: [DurationSample].self) { group in
+            for _ in 1...Self.sites { group.addTask { try await Self.runs() } }
+            return try await group.reduce(into: []) { $0 += $1 }
+        }
+        func share(_ isInTime: (DurationSample) -> Bool) -> Double {
+            Double(runs.count(where: isInTime)) / Double(runs.count)
+        }
+        let (half, nearlyAll) = (share { $0.length <= $0.median }, share { $0.length <= $0.ninetieth })
+        print("\(runs.count) real runs: \(half) within the foretold median, \(nearlyAll) within nine in ten")
+        #expect((0.25...0.75).contains(half) && nearlyAll >= 0.8)
+    }
+
+    private static func runs() async throws -> [DurationSample] {
+        var runs: [DurationSample] = []
+        try await SSHClusterFixture.with(script: script) { site in
+            try site.scratch.replace(/\ +check:.*\n/, with: "", in: "count.yaml")
+            for _ in 1...first { _ = try await length(on: site) }
+            let faults =
+                "slow-node slow-pod failing-step lost-node killed-run bad-update deleted-node silent-server dead-node"
+            let none = faults.words.map { "--fault \($0)=0%" }.joined(separator: " ")
+            let options = "--quick --runs 200 --output json --state-dir state \(none)"
+            let foretold = try await site.run("rehearse plan.json \(options)").json
+            for _ in 1...Self.runs {
+                runs.append((try await length(on: site), foretold.at("median").figure, foretold.at("ninetieth").figure))
+            }
+        }
+        return runs
+    }
+
+    /// Seconds that one run takes.
+    private static func length(on site: SSHClusterFixture) async throws -> Double {
+        try await site.plan()
+        return try await site.run("run plan.json --quiet --output json --state-dir state").json.at("totals.duration")
+            .figure
+    }
+}

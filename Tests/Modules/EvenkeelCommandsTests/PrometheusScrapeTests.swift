@@ -1,0 +1,66 @@
+import Foundation
+import Simulation
+import TestSupport
+import Testing
+
+extension EndToEndTests {
+    /// A real Prometheus beside `evenkeel watch` and `evenkeel report`; with `make conformance`.
+    @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] == "1"))
+    struct PrometheusScrapeTests {
+        /// A Prometheus that scrapes one target every second.
+        private func scraper(of target: String, at address: String, in scratch: ScratchFolder) throws -> ChildProcess {
+            let job = "{job_name: evenkeel, static_configs: [{targets: [\"\(target)\"]}]}"
+            try scratch.write("global: {scrape_interval: 1s}\nscrape_configs: [\(job)]\n", to: "prometheus.yml")
+            let options = "--config.file=prometheus.yml --storage.tsdb.path=tsdb --web.listen-address=\(address)"
+            let script = "cd \(scratch.folder) && exec prometheus \(options) 2>/dev/null"
+            return try ChildProcess("/bin/sh", ["-c", script])
+        }
+
+        @Test func `a Prometheus scrapes watchers that are killed, and tells a report of them`() async throws {
+            try await SSHClusterFixture.with { site in
+                let (metrics, own) = ("127.0.0.1:\(FreePort.take())", "127.0.0.1:\(FreePort.take())")
+                let prometheus = try scraper(of: metrics, at: own, in: site.scratch)
+                defer { prometheus.terminate() }
+                func wait(for query: String, toBe value: Int) async throws {
+                    let ask = "promtool query instant http://\(own) \(query) | grep -q '=> \(value) '"
+                    try await site.shell("for attempt in $(seq 2000); do \(ask) && exit; done")
+                }
+                var lived = Duration.zero
+                for _ in 0..<2 {
+                    let watch = "watch --config evenkeel.yaml --state-dir state --metrics-listen \(metrics)"
+                    let result = try await site.tool.run(watch.words) { line in
+                        guard line.contains("watching") else { return false }
+                        let begin = ContinuousClock.now
+                        try await wait(for: "up", toBe: 1)
+                        try await wait(for: "evenkeel_period_seconds", toBe: 2_592_000)
+                        // Killed only after it has vouched for some time.
+                        try await wait(for: "evenkeel_node_availability_ratio", toBe: 1)
+                        lived += ContinuousClock.now - begin
+                        return true
+                    }
+                    result.ends(.signaled(9))
+                    try await wait(for: "up", toBe: 0)
+                }
+
+                try site.configure(
+                    "probes: [{workload: shop/web, prometheus: up, server: \"http://\(own)\", every: 1s}]"
+                )
+                let report = "report --state-dir state --last 1h --output"
+                let facts = try await site.run("\(report) json").json
+                // Before and after the watchers nobody looked, and no second of theirs counts twice.
+                #expect(facts.at("observation.gaps").items.count >= 2)
+                let observed = facts.at("observation.secondsObserved").figure
+                #expect(0 < observed && observed <= lived / .seconds(1) + 1)
+                let probe = try #require(facts.at("probes").items.first)
+                #expect(probe.at("source") == "prometheus" && probe.at("figures.outages").figure > 0)
+                let down = probe.at("figures.secondsDown").figure
+                #expect(0 < down && down < probe.at("figures.secondsObserved").figure)
+                // Asked every 15 s, which is longer than all of this takes: so for something that always has a value.
+                try await site.run("\(report) text --prometheus http://\(own) --query shop/cart=vector(0)")
+                    .prints("shop/cart")
+                try site.scratch.write(try await site.run("\(report) openmetrics").output, to: "report.prom")
+                try await site.shell("promtool check metrics < report.prom")
+            }
+        }
+    }
+}

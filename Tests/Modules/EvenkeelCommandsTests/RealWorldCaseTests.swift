@@ -1,0 +1,78 @@
+import ClusterModel
+import Foundation
+import Planning
+import Testing
+
+/// What people really have, and what must come out.
+struct RealWorldCaseTests {
+    @Test(arguments: RealWorldScenario.names)
+    func `what comes out of a situation from the field is right`(name: String) async throws {
+        let situation = try RealWorldScenario(named: name)
+        #expect(!situation.runs.isEmpty)
+        try await ScratchFolder.with { scratch in
+            let files = RealWorldScenario.folder.appending(path: name)
+            for file in try FileManager.default.contentsOfDirectory(atPath: files.path) {
+                try FileManager.default.copyItem(atPath: files.appending(path: file).path, toPath: scratch.path(file))
+            }
+            for run in situation.runs {
+                let command = try #require(run.run)
+                let result = try await scratch.tool.shell("evenkeel() { \"$0\" \"$@\"; }\n" + command)
+                #expect(result.status == .exited(run.exit ?? 0), "\(command): \(result.errors)")
+                try check(result, run)
+                guard let notYet = run.notYet else { continue }
+                let reason = try #require(notYet.because)
+                withKnownIssue("\(name): \(reason)") { try check(result, notYet) }
+            }
+        }
+    }
+
+    private func check(
+        _ result: EvenkeelProcess.CommandOutput,
+        _ expected: RealWorldScenario.ExpectedCommandResult
+    ) throws {
+        let text = result.output + result.errors
+        for words in expected.says ?? [] { #expect(text.contains(words), "\(text.prefix(4000))") }
+        for words in expected.neverSays ?? [] { #expect(!text.contains(words)) }
+        guard expected.concernsPlan else { return }
+        let plan = try JSONDecoder().decode(PlanFile.self, from: Data(result.output.utf8)).plan()
+        check(plan, expected)
+        for words in expected.findings ?? [] { #expect(plan.findings.contains { $0.isMeant(by: words) }, "\(words)") }
+        for words in expected.noFindings ?? [] {
+            #expect(!plan.findings.contains { $0.isMeant(by: words) }, "\(words)")
+        }
+        guard let warnings = expected.warnings else { return }
+        let told = plan.findings.filter { $0.severity == .warning }
+        for words in warnings { #expect(told.contains { $0.isMeant(by: words) }, "\(words)") }
+        for finding in told { #expect(warnings.contains { finding.isMeant(by: $0) }, "\(finding.message)") }
+    }
+
+    private func check(_ plan: Plan, _ expected: RealWorldScenario.ExpectedCommandResult) {
+        if let planned = expected.planned { #expect(Set(plan.waves.flatMap(\.nodes)) == Set(planned)) }
+        if let blocked = expected.blocked { #expect(Set(plan.obstacles.compactMap(\.node)) == Set(blocked)) }
+        for wave in plan.waves { #expect(wave.nodes.count { expected.apart?.contains($0) == true } < 2) }
+        if let last = expected.last { #expect(plan.waves.last?.nodes == [last]) }
+        for move in expected.moves ?? [] {
+            let words = move.words
+            let ways = plan.waves.flatMap(\.moves).filter { "\($0.pod)".hasPrefix(words[0]) }
+            #expect(ways.contains { [$0.from, $0.to] == Array(words.dropFirst()) }, "\(move)")
+        }
+    }
+}
+
+extension RealWorldScenario.ExpectedCommandResult {
+    /// Whether it says anything that only a plan in JSON shows.
+    fileprivate var concernsPlan: Bool {
+        last != nil || [planned, blocked, warnings, apart, moves, findings, noFindings].contains { $0 != nil }
+    }
+}
+
+extension Finding {
+    /// - Parameter words: `RULE`, or `RULE SUBJECT`. A pod is also meant by the beginning of its name.
+    fileprivate func isMeant(by words: String) -> Bool {
+        let parts = words.split(separator: " ", maxSplits: 1).map(String.init)
+        guard parts[0] == rule.rawValue, parts.count == 2 else { return parts[0] == rule.rawValue }
+        if let workload { return "\(workload.namespace)/\(workload.name)" == parts[1] }
+        return [node, subject, budget.map { "\($0)" }].contains(parts[1])
+            || pod.map { "\($0)".hasPrefix(parts[1]) } == true
+    }
+}

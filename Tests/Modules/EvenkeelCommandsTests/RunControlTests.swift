@@ -1,0 +1,143 @@
+import Foundation
+import Simulation
+import Testing
+
+extension EndToEndTests {
+    /// A run seen and steered from a second terminal, and taken up again.
+    struct RunControlTests {
+        @Test func `another terminal sees a run at work, cannot take it up, and pauses it`() async throws {
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
+                let first = try await site.whileStepWaits(exits: 130) { _ in
+                    try await site.run("run plan.json --quiet", exits: 1).says("at work already")
+                    let seen = try await site.status()
+                    #expect(seen.at("state") == "running" && seen.at("plan").string?.count == 64)
+                    #expect(seen.at("startedBy").string?.hasPrefix("ops@") == true)
+                    let busy = seen.at("nodes").items.filter { $0.at("phase") == "servicing" }
+                    #expect(busy.contains { $0.at("cordoned") == true })
+                    #expect(seen.at("nodes.explanation").strings.map(\.isEmpty) == [false, false, false, false])
+                    try await site.run("pause")
+                }
+                first.says("evenkeel resume")
+                let after = try await site.run("status --output json", exits: 4).json
+                #expect(after.at("state") == "paused" && after.at("process").isNull)
+                #expect(after.at("next") == "evenkeel resume")
+                try await site.finish()
+                #expect(try await site.status().at("state") == "finished")
+            }
+        }
+
+        @Test func `a second Ctrl-C stops after the present step, and resume goes on behind it`() async throws {
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
+                let gate = try StepGate(site.scratch)
+                var cues = ["drained", "Ctrl-C again", "present step"]
+                let first = try await site.follow("run plan.json", exits: 130) { line in
+                    guard let cue = cues.first, line.contains(cue) else { return }
+                    cues.removeFirst()
+                    guard !cues.isEmpty else { return try gate.open() }
+                    kill(pid_t(try #require(try await site.status().at("process").integer)), SIGINT)
+                }
+                first.says("interrupted again: each node stops")
+                #expect(cues.isEmpty && site.serviced.count == 1)
+                try await site.finish()
+            }
+        }
+
+        // MARK: Abort
+
+        @Test func `a halted run keeps other plans out, and its abort leaves a node to give back`() async throws {
+            try await SSHClusterFixture.planned(script: "exit 3") { site in
+                try site.scratch.copy("evenkeel.yaml", to: "prod.yaml")
+                try await site.run("run plan.json --quiet --config prod.yaml", exits: 4)
+                try await site.plan("--max-out 2")
+                // The refused run does not change how the last one goes on.
+                let wayOn = "evenkeel resume --config prod.yaml"
+                try await site.run("run plan.json --pace wave", exits: 1).says("`\(wayOn)`")
+                #expect(try await site.status().at("next").string == wayOn)
+
+                let aborted = try await site.run("abort", exits: 4)
+                let node = try #require(await site.cordoned().first)
+                #expect(await site.cordoned() == [node])
+                aborted.prints("\(node) stays cordoned", "has no undo")
+                try await site.run("abort", exits: 1).says("was aborted")
+
+                let before = try await site.status()
+                #expect(before.at("nodes").items.first { $0.at("cordoned") == true }?.at("node").string == node)
+                try await site.run("uncordon \(node) --owner \(before.at("run").string ?? "")")
+                let after = try await site.status()
+                #expect(after.at("state") == "aborted" && after.at("nodes.cordoned").items.allSatisfy { $0 == false })
+                try await site.run("history show \(node)").prints("\(node): uncordoned")
+            }
+        }
+
+        @Test func `an abort does not call a node cordoned that somebody has uncordoned by hand`() async throws {
+            try await SSHClusterFixture.planned(script: "exit 3") { site in
+                try await site.run("run plan.json --quiet", exits: 4)
+                let node = try #require(await site.cordoned().first)
+                await site.cordon(node, false)
+                let aborted = try await site.run("abort").says("\(node) is not cordoned any more")
+                #expect(!aborted.output.contains("stays cordoned"), aborted.transcript)
+            }
+        }
+
+        @Test func `an abort gives back what was drained but not begun`() async throws {
+            try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
+                try await site.kill("run plan.json --verbose", at: " leaves")
+                #expect(try await site.status().at("state") == "brokenOff")
+                try await site.run("abort --output json")
+                #expect(await site.cordoned() == [SSHClusterFixture.bystander])
+                #expect(site.serviced.isEmpty)
+                #expect(try await site.status().at("state") == "aborted")
+            }
+        }
+
+        // MARK: A step that hangs, which a person ends by typing what the screen says and nothing else
+
+        /// Twelve nodes, on one of which the step hangs until the file `repaired` is there.
+        private func withHangingNode(_ body: (SSHClusterFixture) async throws -> Void) async throws {
+            let script = #"""
+                while [ "$NODE" = worker-3 ] && ! test -e "$(dirname "$SERVICED")/repaired"; do echo still waiting; sleep 1; done
+                echo "$NODE" >> "$SERVICED"
+                """#
+            let more = (5...12).map { FakeAPIObject.node(name: "extra-\($0)", zone: "b", address: "127.0.78.\($0)") }
+            try await SSHClusterFixture.with(
+                script: script,
+                timeout: "10m",
+                cluster: SSHClusterFixture.cluster().adding(more),
+                machines: 12
+            ) {
+                site in
+                try await site.plan("--max-out 3")
+                try await body(site)
+            }
+        }
+
+        @Test func `of twelve nodes one hangs: one command ends its step, and the others are done`() async throws {
+            try await withHangingNode { site in
+                try await site.meddle(with: "run plan.json", at: "`evenkeel skip worker-3`", exits: 4) { line in
+                    #expect(line.contains("worker-3: ") && line.contains("still waiting"), "\(line)")
+                    try await site.run("skip worker-3")
+                }
+                #expect(site.serviced.count == 11)
+                #expect(await site.cordoned() == ["worker-3"])
+                try site.scratch.write("", to: "repaired")
+                try await site.run("resume")
+                await site.expectServiced(((5...12).map { "extra-\($0)" } + SSHClusterFixture.workers).sorted())
+            }
+        }
+
+        @Test func `who pauses a run that hangs is told what it waits for, and how to end that`() async throws {
+            try await withHangingNode { site in
+                var isPaused = false
+                try await site.follow("run plan.json", exits: 130) { line in
+                    guard !isPaused, line.contains("worker-3: ") else { return }
+                    guard try await site.status().text.contains("still waiting") else { return }
+                    isPaused = true
+                    try await site.run("pause")
+                        .prints("waits for worker-3: \u{201C}count\u{201D} has run for", "evenkeel skip worker-3\n")
+                    try await site.run("skip worker-3")
+                }
+                #expect(await site.cordoned() == ["worker-3"])
+            }
+        }
+    }
+}

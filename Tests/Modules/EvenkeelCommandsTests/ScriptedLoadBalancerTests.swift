@@ -1,0 +1,33 @@
+import Config
+import Testing
+
+@testable import EvenkeelCommands
+
+/// A site's own commands for its load balancer, run on this machine.
+struct ScriptedLoadBalancerTests {
+    /// A file named after the host stands for a user who is served there.
+    private func settings(in scratch: ScratchFolder, shut: String?) -> LoadBalancerSettings {
+        let idle = "test ! -e '\(scratch.path("served"))-'\"$HOST\""
+        return LoadBalancerSettings(out: "true", idle: idle, shut: shut, back: "true")
+    }
+
+    @Test func `a host is shut only once it serves nobody`() async throws {
+        try await ScratchFolder.with { scratch in
+            let shut = "touch '\(scratch.path("shut"))'"
+            let balancer = ShellCommandLoadBalancer(settings(in: scratch, shut: shut), machines: [], shell: nil)
+            try scratch.write("", to: "served-web-1")
+            #expect(try await !balancer.letGo(of: "web-1"))
+            #expect(try scratch.contents()["shut"] == nil)
+            #expect(try await balancer.letGo(of: "web-2"))
+            #expect(try scratch.contents()["shut"] != nil)
+        }
+    }
+
+    @Test func `whoever comes before the host is shut is served to the end`() async throws {
+        try await ScratchFolder.with { scratch async throws in
+            let shut = "touch '\(scratch.path("served"))-'\"$HOST\""
+            let balancer = ShellCommandLoadBalancer(settings(in: scratch, shut: shut), machines: [], shell: nil)
+            #expect(try await !balancer.letGo(of: "web-1"))
+        }
+    }
+}

@@ -1,0 +1,29 @@
+import ArgumentParser
+import Testing
+
+@testable import EvenkeelCommands
+
+/// Commands that are printed for people to type next.
+struct SuggestedCommandsTests {
+    @Test func `what goes on with a run has the options that it was started with`() throws {
+        var origin = SavedRunOptions(
+            try AbortCommand.parse(["--config", "site.yaml", "--state-dir", "runs"]),
+            try RunExecutionOptions.parse(["--window", "daily 01:00-05:00 UTC"])
+        )
+        origin.folder = "/srv/upgrade of may"
+        let here = SuggestedCommands(origin: origin, folder: origin.folder)
+        #expect(here.resume == "evenkeel resume --config site.yaml --state-dir runs --window 'daily 01:00-05:00 UTC'")
+        let elsewhere = SuggestedCommands(origin: origin, folder: "/root")
+        #expect(elsewhere.abort == "cd '/srv/upgrade of may' && evenkeel abort --config site.yaml --state-dir runs")
+    }
+
+    @Test func `what goes on with a run on a swarm names its managers again`() throws {
+        let origin = SavedRunOptions(
+            try AbortCommand.parse(["--swarm-via", "m1,m2"]),
+            try RunExecutionOptions.parse([])
+        )
+        let commands = SuggestedCommands(origin: origin, folder: origin.folder)
+        #expect(commands.resume == "evenkeel resume --swarm-via m1,m2")
+        #expect(commands.abort == "evenkeel abort --swarm-via m1,m2")
+    }
+}

@@ -1,0 +1,145 @@
+import ClusterModel
+import Config
+import Foundation
+import Simulation
+import Subprocess
+import TestSupport
+import Testing
+
+/// The site that the pages tell of: three control-plane nodes, ten workers and a new machine.
+///
+/// `evenkeel` is on the path, and the built-in playbooks are replaced by files
+/// with other steps: they change the node's version in the practice cluster, and no machine.
+struct HandbookFixture: Sendable {
+    let scratch: ScratchFolder
+    let server: FakeAPIServer
+    /// What `init` has to be told here, since `ssh` reads the settings of the real home only.
+    let login: String
+
+    private static let controlPlane = (1...3).map { "cp-\($0)" }
+    private static let workers = (1...10).map { "worker-\($0)" } + ["worker-21"]
+    private static let addresses = (1...14).map { "127.0.79.\($0)" }
+
+    var tool: EvenkeelProcess {
+        EvenkeelProcess(
+            folder: scratch.folder,
+            variables: [
+                "HOME": scratch.folder, "KUBECONFIG": scratch.path("kubeconfig"),
+                "PATH": "\(scratch.path("bin")):/usr/bin:/bin", "USER": NSUserName(),
+            ]
+        )
+    }
+
+    static func with(_ body: (HandbookFixture) async throws -> Void) async throws {
+        try await ScratchFolder.with { scratch in
+            try await TestSSHServer.with(scratch, addresses: addresses) { sshd in
+                let login = "--user \(NSUserName()) --port \(sshd.port) --identity client_key --known-hosts known_hosts"
+                let server = FakeAPIServer(cluster: cluster())
+                let site = HandbookFixture(scratch: scratch, server: server, login: login)
+                try await withThrowingTaskGroup(of: Void.self) { group in
+                    defer { group.cancelAll() }
+                    group.addTask { try await site.server.run() }
+                    try await site.furnish()
+                    try await body(site)
+                }
+            }
+        }
+    }
+
+    private static func cluster() -> FakeKubernetes {
+        var cluster = FakeKubernetes(
+            seed: 7,
+            startingAt: SSHClusterFixture.now,
+            options: SSHClusterFixture.cluster().options
+        )
+        for (index, name) in (controlPlane + workers).enumerated() {
+            var labels = controlPlane.contains(name) ? ["node-role.kubernetes.io/control-plane": ""] : [:]
+            if ["worker-7", "worker-8"].contains(name) { labels["pool"] = "gpu" }
+            let zone = ["a", "b", "c"][index % 3]
+            cluster.create(.node(name: name, zone: zone, labels: labels, address: addresses[index]))
+        }
+        cluster.create([
+            .deployment("shop", "web", replicas: 4, pod: FakePodTemplate(spec: FakePodTemplate.apart(app: "web"))),
+            .deployment("shop", "cart", replicas: 3, pod: FakePodTemplate(spec: FakePodTemplate.apart(app: "cart"))),
+            .statefulSet(
+                "data",
+                "postgres",
+                replicas: 3,
+                pod: FakePodTemplate(spec: FakePodTemplate.apart(app: "postgres"))
+            ),
+            .budget("shop", "web", maxUnavailable: 1), .budget("data", "postgres", maxUnavailable: 1),
+        ])
+        cluster.settle()
+        return cluster
+    }
+
+    private func furnish() async throws {
+        try scratch.write(try await server.kubeconfig(), to: "kubeconfig")
+        for name in [".ssh", "bin", "playbooks"] {
+            try FileManager.default.createDirectory(atPath: scratch.path(name), withIntermediateDirectories: true)
+        }
+        for name in ["id_ed25519", "id_ed25519.pub"] {
+            let key = name.replacing("id_ed25519", with: "client_key")
+            try FileManager.default.copyItem(atPath: scratch.path(key), toPath: scratch.path(".ssh/\(name)"))
+        }
+        try FileManager.default.createSymbolicLink(
+            atPath: scratch.path("bin/evenkeel"),
+            withDestinationPath: try EvenkeelProcess.path
+        )
+        // Debian's bash reads this for commands that come over SSH: a machine without a kubelet has nothing to ask.
+        try scratch.write("systemctl() { echo active; }\n", to: ".bashrc")
+        let api = try await server.address
+        try scratch.write(
+            """
+            #!/bin/sh
+            exec curl --silent --show-error --fail --output /dev/null --request "$1" --data "$3" \\
+              --header "Content-Type: application/$([ "$1" = POST ] || echo merge-patch+)json" "\(api)$2"
+
+            """,
+            to: "bin/api"
+        )
+        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: scratch.path("bin/api"))
+        // A file comes before the built-in playbook of its name, which would patch and reboot this machine.
+        for name in PlaybookCatalog.names {
+            let text = Self.harmless(try #require(try PlaybookCatalog.playbook(named: name)), in: scratch)
+            for file in [name, "playbooks/\(name).yaml"] { try scratch.write(text, to: file) }
+        }
+    }
+
+    /// The playbook's name and inputs, with a step that only the practice cluster feels.
+    private static func harmless(_ playbook: Playbook, in scratch: ScratchFolder) -> String {
+        let inputs = playbook.inputs.map { "\($0.name): {required: \($0.required), secret: \($0.secret)}" }
+        return """
+            name: \(playbook.name)
+            needsPatch: \(playbook.needsPatch)
+            inputs: {\(inputs.joined(separator: ", "))}
+            steps:
+              - name: change
+                run: |
+                  [ -n "$TARGET_VERSION" ] && [ "$UPGRADE_STEP" != trial ] || exit 0
+                  \(scratch.path("bin/api")) PATCH "/api/v1/nodes/$NODE/status" \\
+                    "{\\"status\\":{\\"nodeInfo\\":{\\"kubeletVersion\\":\\"$TARGET_VERSION\\"}}}"
+
+            """
+    }
+
+    /// The API servers have this version, and behave as that one.
+    func serve(_ version: Version, as behaviour: Version? = nil) async {
+        await server.withCluster { cluster in
+            (cluster.options.serverVersion, cluster.options.emulatedVersion) = (version, behaviour)
+        }
+    }
+
+    /// What a reader types.
+    func type(_ script: String) async throws -> EvenkeelProcess.CommandOutput {
+        try await tool.shell(script.replacing("evenkeel init", with: "evenkeel init \(login)"))
+    }
+
+    /// The same, where it has to succeed.
+    func shell(_ script: String) async throws {
+        let result = try await type("set -e\n\(script)")
+        guard result.status == .exited(0) else {
+            throw TestSSHServer.SSHServerError(reason: "\(script): \(result.status)\n\(result.output)\(result.errors)")
+        }
+    }
+}

@@ -1,0 +1,94 @@
+import Foundation
+import Simulation
+import Subprocess
+import SystemPackage
+import TestSupport
+import Testing
+
+/// Three real members of etcd, `cp-1` to `cp-3`, each on an address of the loopback, and an sshd that stands for their machines.
+struct LocalEtcdCluster: Sendable {
+    static let addresses = (1...3).map { "127.0.79.\($0)" }
+
+    let scratch: ScratchFolder
+
+    /// Runs `body` beside them, with settings for the logins in the folder.
+    static func with(_ scratch: ScratchFolder, _ body: (LocalEtcdCluster) async throws -> Void) async throws {
+        try scratch.write(localMember, to: "bin/curl", mode: 0o755)
+        // On its own machine each member is at 127.0.0.1.
+        let session = try FakeMachineIdentity.forcedCommand(for: addresses, in: scratch.folder)
+        let rules = addresses.map { address in
+            """
+            Match LocalAddress \(address)
+                ForceCommand PATH=\(scratch.path("bin")):$PATH MEMBER=\(address) \(session)
+
+            """
+        }
+        try await TestSSHServer.with(scratch, addresses: addresses, rules: rules.joined()) { sshd in
+            let login = "user: \(NSUserName()), port: \(sshd.port), identity: client_key, knownHosts: known_hosts"
+            try scratch.write("ssh: {\(login), become: none}\n", to: "evenkeel.yaml")
+            try await beside(scratch) { try await body(LocalEtcdCluster(scratch: scratch)) }
+        }
+    }
+
+    private static func beside(_ scratch: ScratchFolder, _ body: () async throws -> Void) async throws {
+        _ = try await Subprocess.run(
+            .path("/bin/sh"),
+            arguments: ["-c", start],
+            workingDirectory: FilePath(scratch.folder),
+            input: .none,
+            output: .sequence,
+            error: .discarded
+        ) { execution in
+            defer { try? execution.send(signal: .terminate) }
+            var isReady = false
+            for try await line in execution.standardOutput.strings() where line.hasPrefix("ready") {
+                isReady = true
+                break
+            }
+            try #require(isReady, "etcd does not start: is etcd-server installed?")
+            try await body()
+        }
+    }
+
+    private static let localMember = """
+        #!/bin/sh
+        for word do shift; set -- "$@" "$(printf %s "$word" | sed "s,//127.0.0.1:,//$MEMBER:,")"; done
+        exec /usr/bin/curl "$@"
+        """
+
+    private static let start = """
+        trap 'kill -9 $(cat member-*); exit' TERM
+        # All machines of all tests see these processes, and would take one that is called etcd for their own member.
+        ln -s "$(command -v etcd)" server
+        all=cp-1=http://127.0.79.1:2380,cp-2=http://127.0.79.2:2380,cp-3=http://127.0.79.3:2380
+        for number in 1 2 3; do
+            client=http://127.0.79.$number:2379 peer=http://127.0.79.$number:2380
+            ./server --name cp-$number --data-dir etcd-$number --initial-cluster $all --log-level error \\
+                --listen-client-urls $client --advertise-client-urls $client \\
+                --listen-peer-urls $peer --initial-advertise-peer-urls $peer >/dev/null &
+            echo $! >member-$number
+        done
+        \(waitForLeader)
+        echo ready
+        wait
+        """
+
+    /// Only a member that has a leader answers a read.
+    private static let waitForLeader = """
+        for attempt in $(seq 1 300); do
+            curl --silent --max-time 2 --data '{"key":"AA=="}' http://127.0.79.1:2379/v3/kv/range | grep -q header && break
+            sleep 0.1
+        done
+        """
+
+    /// The machine of this member is gone, and the others have noticed.
+    func kill(_ number: Int) async throws {
+        try await scratch.shell("kill -9 $(cat member-\(number)); \(Self.waitForLeader)")
+    }
+
+    /// The members' names, as the first one knows them.
+    func names() async throws -> [String] {
+        let list = "curl --silent --data '{}' http://127.0.79.1:2379/v3/cluster/member/list"
+        return try await scratch.shell(list).json.at("members.name").strings.sorted()
+    }
+}

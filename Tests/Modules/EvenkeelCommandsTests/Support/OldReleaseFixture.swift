@@ -1,0 +1,64 @@
+import ClusterModel
+import Foundation
+import Simulation
+import TestSupport
+import Testing
+
+/// The cluster of `evenkeel demo`, on which the release 1260579e has written the folders of `Tests/Fixtures/Released`.
+///
+/// One of those folders is the state folder `state`.
+struct OldReleaseFixture: ClusterFixture {
+    /// A daily window, counted in minutes from the start of the test.
+    struct Window {
+        var text: String
+        var closing: Instant
+
+        init(from opening: Int64, to closing: Int64) {
+            let now = SSHClusterFixture.now.milliseconds / 60_000
+            func time(_ minute: Int64) -> String { String(format: "%02d:%02d", minute / 60 % 24, minute % 60) }
+            text = "daily \(time(now + opening))-\(time(now + closing))"
+            self.closing = Instant(milliseconds: (now + closing) * 60_000)
+        }
+    }
+
+    let scratch: ScratchFolder
+    let server: FakeAPIServer
+    /// Where the sshd listens.
+    let port: Int
+
+    /// The demo's seed gives the cluster and its nodes the identities that the records have.
+    private static let seed: UInt64 = 1
+
+    static func with(state: String, _ body: (OldReleaseFixture) async throws -> Void) async throws {
+        try await ScratchFolder.with { scratch in
+            let released = Project.file("Tests/Fixtures/Released/1260579e").path
+            for (name, copy) in [state: "state", "site": "site", "playbook.yaml": "playbook.yaml"] {
+                try FileManager.default.copyItem(atPath: "\(released)/\(name)", toPath: scratch.path(copy))
+            }
+            try await TestSSHServer.with(scratch, addresses: (1...12).map { "127.0.77.\($0)" }) { sshd in
+                let cluster = FakeKubernetes.demo(
+                    seed: seed,
+                    startingAt: SSHClusterFixture.now,
+                    options: SSHClusterFixture.cluster().options
+                )
+                try await OldReleaseFixture(scratch: scratch, server: FakeAPIServer(cluster: cluster), port: sshd.port)
+                    .serve(body)
+            }
+        }
+    }
+
+    /// Replaces the settings with the way to the cluster and these lines.
+    func writeSettings(_ lines: String) throws {
+        let login = "user: \(NSUserName()), port: \(port), identity: client_key, knownHosts: known_hosts, become: none"
+        let text = "cluster: practice\nkubernetes: {kubeconfig: kubeconfig}\nssh: {\(login)}\n\(lines)\n"
+        try scratch.write(text, to: "evenkeel.yaml")
+    }
+
+    /// What `evenkeel status` knows.
+    func status() async throws -> FakeAPIJSONValue {
+        try await run("status --output json --state-dir state", exits: nil).json
+    }
+
+    /// The requests that have evicted a pod.
+    func evictions() async -> [String] { await writes().filter { $0.hasSuffix("/eviction") } }
+}

@@ -1,0 +1,47 @@
+import ClusterModel
+import Foundation
+import Rollout
+import Storage
+import TestSupport
+import Testing
+
+/// A snapshot of one control-plane node and three workers in two zones, with a budget that can never allow an eviction.
+enum SmallShopSnapshot {
+    static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
+
+    /// Runs `body` in a folder that has the snapshot as `shop.json`, and a playbook of one step as `patch.yaml`.
+    @discardableResult
+    static func with<Value>(_ body: (ScratchFolder) async throws -> Value) async throws -> Value {
+        try await ScratchFolder.with { scratch in
+            let file = Project.file("Tests/Modules/EvenkeelCommandsTests/Snapshots/small-shop.json")
+            try FileManager.default.copyItem(atPath: file.path, toPath: scratch.path("shop.json"))
+            try scratch.write("name: patch\nsteps:\n  - name: install\n    run: \"true\"\n", to: "patch.yaml")
+            return try await body(scratch)
+        }
+    }
+
+    /// The plan for its maintenance, made once for all tests.
+    private static let plan = Task {
+        try await with { try await $0.run("plan maintenance --snapshot shop.json --output json", exits: nil).output }
+    }
+
+    /// Writes down the beginning of a run, as another process would find it.
+    ///
+    /// - Parameter healthy: how many of the three pods of shop/web the run saw, from a second after `start` on.
+    @discardableResult
+    static func record(
+        _ id: String,
+        at start: Instant,
+        healthy: [(Int, Int)] = [],
+        in scratch: ScratchFolder
+    ) async throws -> SQLiteJournal {
+        let journal = try SQLiteJournal.open(path: scratch.path("journal.sqlite"))
+        let text = try await plan.value
+        try await journal.begin(RunRecord(id: id, startedAt: start, startedBy: "ops@a", cluster: "shop", plan: text))
+        let samples = healthy.map {
+            RunHealthSample(at: start + .seconds($0), subject: .workload(web), healthy: $1, wanted: 3)
+        }
+        if !samples.isEmpty { try await journal.observe(samples, run: id) }
+        return journal
+    }
+}

@@ -1,0 +1,56 @@
+import Foundation
+import Simulation
+import TestSupport
+import Testing
+
+extension EndToEndTests {
+    /// Machines that are lost, disks that are full, gates and hooks: with the built program.
+    struct TakeoverAndHaltTests {
+        @Test(.thorough) func `another machine takes over from the cluster, and the first one yields`() async throws {
+            try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
+                try await site.kill("run plan.json --verbose --state-dir a", at: "drained")
+                await site.releaseLease()
+                try await site.run("run plan.json --state-dir c", exits: 1).says("has not come to its end and keeps")
+                try await site.kill("resume --from-cluster --state-dir b", at: "uncordoned").says("takes over run-")
+                try await site.run("resume --state-dir a", exits: 1).says("was taken over by ops@")
+                try await site.finish("resume --state-dir b")
+                try await site.finish("run plan.json --state-dir a")
+                    .says("was taken over by another machine, and has come to its end there")
+                // The first machine has the whole story, and can work again.
+                #expect(try await site.status("--state-dir a").at("state") == "finished")
+                try await site.plan()
+                try await site.run("run plan.json --state-dir a")
+            }
+        }
+
+        @Test func `a full disk stops the run in one line, and resume goes on once there is room`() async throws {
+            try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
+                // Files may not grow past some hundred blocks of 512 bytes: the journal fills up amid the run.
+                try await site.tool.shell(#"ulimit -f 300; exec "$0" run plan.json --quiet"#).ends(.exited(4))
+                    .complains("halted safely: the disk of the state folder is full")
+                try await site.finish()
+            }
+        }
+
+        @Test func `a gate waits for a person and halts with its own code, and hooks are told`() async throws {
+            let settings = """
+                gates: [{name: approved, at: [campaign], approval: yes-please, timeout: 1s}]
+                hooks:
+                  - {on: [started, waveStarted, halted, finished, nodeFinished], command: "cat >> told; echo >> told"}
+                  - {on: [finished], command: "exit 7", retries: 1}
+                """
+            try await SSHClusterFixture.planned { site in
+                try site.configure(settings)
+                try await site.run("run plan.json", exits: 5)
+                    .says("approved", "touch \(site.scratch.path("yes-please"))")
+                #expect(await site.cordoned().isEmpty)
+                try site.scratch.write("", to: "yes-please")
+                try await site.finish().says("a hook could not be notified of finished")
+                let told = try site.scratch.text("told")
+                for event in ["started", "halted", "waveStarted", "nodeFinished", "finished"] {
+                    #expect(told.contains("\"event\" : \"\(event)\""), "\(event): \(told)")
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,18 @@
+import Testing
+
+@testable import EvenkeelCommands
+
+struct SecretLineEditorTests {
+    @Test(arguments: [
+        ("abc\n", "abc", SecretLineEditor.EndReason.complete), ("abc\r", "abc", .complete),
+        ("ab\u{7F}c\n", "ac", .complete),
+        ("aé\u{7F}b\n", "ab", .complete), ("\u{7F}a\n", "a", .complete), ("abc\u{15}d\n", "d", .complete),
+        ("ab\u{03}", "ab", .interrupted), ("\u{04}", "", .complete),
+    ])
+    func `a secret is taken as it is typed`(keys: String, text: String, end: SecretLineEditor.EndReason) {
+        var line = SecretLineEditor()
+        for byte in keys.utf8 where line.end == nil { line.take(byte) }
+        #expect(line.text == text)
+        #expect(line.end == end)
+    }
+}

@@ -1,0 +1,75 @@
+import Foundation
+import Support
+import Testing
+
+@testable import EvenkeelCommands
+
+/// Files that people name: pipes, devices without an end, and settings that others may change.
+struct UserInputFileTests {
+    private func withFile(_ text: String, mode: Int, _ body: (String) throws -> Void) throws {
+        let path = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString).yaml").path
+        try Data(text.utf8).write(to: URL(filePath: path))
+        defer { try? FileManager.default.removeItem(atPath: path) }
+        try FileManager.default.setAttributes([.posixPermissions: mode], ofItemAtPath: path)
+        try body(path)
+    }
+
+    @Test func `a pipe can be asked for twice`() throws {
+        let pipe = Pipe()
+        try pipe.fileHandleForWriting.write(contentsOf: Data("policy: {maxOut: 1}\n".utf8))
+        try pipe.fileHandleForWriting.close()
+        let path = "/dev/fd/\(pipe.fileHandleForReading.fileDescriptor)"
+        let first = try UserInputFile.contents(of: path)
+        #expect(first == Data("policy: {maxOut: 1}\n".utf8))
+        let again = try UserInputFile.contents(of: path)
+        #expect(again == first)
+    }
+
+    @Test func `a file without an end is refused at its limit, and a missing one is none`() throws {
+        let objection = #expect(throws: UserError.self) { try UserInputFile.contents(of: "/dev/zero", limit: 1 << 20) }
+        #expect(objection?.description == "/dev/zero: is longer than 1 MiB: is it the right file?")
+        let missing = try UserInputFile.contents(of: "/nonexistent/file")
+        #expect(missing == nil)
+    }
+
+    @Test(arguments: [(0o600, true), (0o644, true), (0o666, false), (0o602, false)])
+    func `a settings file that others may write is refused, as it names commands`(mode: Int, isTrusted: Bool) throws {
+        try withFile("cluster: a\n", mode: mode) { path in
+            if isTrusted {
+                let text = try SettingsFile.trustedText(of: path)
+                #expect(text == "cluster: a\n")
+            } else {
+                let objection = #expect(throws: UserError.self) { try SettingsFile.trustedText(of: path) }
+                #expect(objection?.description.contains("run chmod go-w") == true)
+            }
+        }
+    }
+
+    @Test(.enabled(if: geteuid() == 0)) func `a settings file of another user is refused`() throws {
+        try withFile("cluster: a\n", mode: 0o644) { path in
+            try #require(chown(path, 12_345, 12_345) == 0)
+            let objection = #expect(throws: UserError.self) { try SettingsFile.trustedText(of: path) }
+            #expect(objection?.description.contains("belongs to user 12345") == true)
+        }
+    }
+}
+
+struct TerminalSafeTextTests {
+    @Test(arguments: [
+        ("a\tb\nc", "a\tb\nc"), ("a\r\nb", "a\nb"), ("run: rm -r /srv\r# apt-get", "run: rm -r /srv\u{240D}# apt-get"),
+        ("\u{1B}[8mhidden", "\u{241B}[8mhidden"), ("a\u{202E}b", "a<U+202E>b"),
+        ("donn\u{E9}es \u{C11C}\u{C6B8}", "donn\u{E9}es \u{C11C}\u{C6B8}"),
+        ("\r", "\u{240D}"), ("\r\r\n", "\u{240D}\n"),
+    ])
+    func `control characters are shown in place of being obeyed`(text: String, shown: String) {
+        #expect(TerminalSafeText.of(text) == shown)
+    }
+
+    @Test func `JSON keeps such characters, in a form that no terminal obeys`() throws {
+        let json = try Console.json(["a\u{202E}": "\u{9B}8m\u{1B}"])
+        #expect(TerminalSafeText.of(json) == json)
+        #expect(
+            try JSONDecoder().decode([String: String].self, from: Data(json.utf8)) == ["a\u{202E}": "\u{9B}8m\u{1B}"]
+        )
+    }
+}

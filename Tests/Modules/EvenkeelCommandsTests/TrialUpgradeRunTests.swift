@@ -1,0 +1,126 @@
+import ClusterModel
+import Foundation
+import Simulation
+import TestSupport
+import Testing
+
+extension EndToEndTests {
+    /// An upgrade with a way back, by the built program.
+    struct TrialUpgradeRunTests {
+        private static let old = Version(major: 1, minor: 35, patch: 4)
+        private static let new = Version(major: 1, minor: 36, patch: 2)
+        private static let servers = Array(SSHClusterFixture.workers.prefix(3))
+
+        /// Three of the four nodes serve the API, and a trial is planned.
+        private func withTrial(before: String = "", _ body: (SSHClusterFixture) async throws -> Void) async throws {
+            let noting = #"echo "$UPGRADE_STEP $TARGET_VERSION" >>"$(dirname "$SERVICED")/steps""#
+            try await SSHClusterFixture.with(script: "\(before)\n\(noting)\n\(SSHClusterFixture.counting)") { site in
+                for node in Self.servers {
+                    await site.patch(node, ["metadata": ["labels": ["node-role.kubernetes.io/control-plane": ""]]])
+                }
+                await site.setServerVersion(Self.old)
+                try site.configure("policy: {skip: [\(SSHClusterFixture.bystander)]}")
+                try await site.run("plan upgrade --to 1.36.2 --trial --playbook count.yaml --save plan.json")
+                try await body(site)
+            }
+        }
+
+        /// Each server, and no other node, has taken this step once since the last call.
+        private func expectStep(_ step: String, _ site: SSHClusterFixture) throws {
+            #expect(site.serviced == Self.servers, "\(step)")
+            #expect(site.scratch.lines("steps") == [step, step, step])
+            try site.scratch.remove("serviced", "steps")
+        }
+
+        /// The trial has come to its end, and the servers are as it leaves them.
+        private func endTrial(_ site: SSHClusterFixture) async throws {
+            try expectStep("trial v1.36.2", site)
+            await site.setServerVersion(Self.new, as: Self.old)
+        }
+
+        @Test func `a trial that a server holds up ends at one version, and can be rolled back`() async throws {
+            let script = #"[ "$NODE" != worker-2 ] || [ -e "$(dirname "$SERVICED")/mended" ] || exit 1"#
+            try await withTrial(before: script) { site in
+                try await site.run("run plan.json", exits: 4)
+                try await site.run("status", exits: nil).prints("worker-2 needs you").omits("run --finish-upgrade")
+                try await site.run("run --rollback", exits: nil).says("is not over yet")
+                try site.scratch.write("", to: "mended")
+                try await site.run("resume")
+                try await endTrial(site)
+                try await site.run("status", exits: nil).prints("behaves as v1.35", "run --rollback")
+                try await site.run("run --rollback").says("all 3 workloads can still make pods")
+                try expectStep("back v1.35.4", site)
+                try await site.run("run --rollback", exits: nil).says("the last run was no trial")
+            }
+        }
+
+        @Test func `what cannot be promised is refused, and the confirmation upgrades every node`() async throws {
+            let refusals = [
+                ("1.37.1", "leads over one minor"), ("1.36", "needs the patch too"),
+                ("1.36.2 --selector a=b", "remove --selector"),
+            ]
+            try await withTrial { site in
+                for (words, reason) in refusals {
+                    let result = try await site.run("plan upgrade --way-back --to \(words)", exits: nil)
+                    #expect(result.says(reason).status != .exited(0))
+                }
+                try await site.run("run plan.json")
+                await site.setServerVersion(Self.new)
+                try await site.run("run --back", exits: nil).says("no longer behaves as v1.35.4")
+                try await endTrial(site)
+                let waiver = "{rule: version-note, subject: worker-1, until: 2099-01-01, reason: after the trial}"
+                try site.scratch.replace("policy: {", with: "policy: {waivers: [\(waiver)], ", in: "evenkeel.yaml")
+                try await site.follow("run --finish-upgrade --verbose") { line in
+                    if line.contains("count") { await site.setKubelet("\(Self.new)") }
+                }
+                #expect(try await site.status().at("waivers").strings.contains { $0.hasSuffix("after the trial") })
+                #expect(site.scratch.lines("steps").contains("confirm v1.36.2"))
+                try await site.run("status", exits: nil).omits("--rollback")
+            }
+        }
+
+        /// Kills the command once at each of these moments, as the run's own lines tell them, and resumes it.
+        private func killAndResume(
+            _ line: String,
+            _ site: SSHClusterFixture
+        ) async throws -> EvenkeelProcess.CommandOutput {
+            var (next, kills) = (line, 0)
+            for moment in [": cordoned", ": drained", ": verified", ": uncordoned"] {
+                let life = try await site.tool.run("\(next) --verbose".words) { $0.contains(moment) }
+                next = "resume"
+                guard life.status == .signaled(9) else { continue }
+                kills += 1
+                #expect(try await site.run("status", exits: nil).omits("run --rollback").output.hasPrefix("CRASHED"))
+            }
+            #expect(kills > 2)
+            let end = try await site.run("resume", exits: nil)
+            return end.status == .exited(0) ? end : end.says("has come to its end")
+        }
+
+        @Test(.thorough) func `however often it is killed, each server changes once, there and back`() async throws {
+            try await withTrial { site in
+                _ = try await killAndResume("run plan.json", site)
+                try await endTrial(site)
+                let end = try await killAndResume("run --rollback", site)
+                if end.status == .exited(0) { end.says("can still make pods") }
+                try expectStep("back v1.35.4", site)
+                try await site.run("status", exits: nil).prints("has v1.35.4 again")
+            }
+        }
+
+        @Test(.thorough) func `a gate that closes keeps the confirmation out, and not the way back`() async throws {
+            try await withTrial { site in
+                let good = try site.scratch.write("", to: "good")
+                try site.configure("gates: [{name: errors, at: [campaign], command: test -e \(good), timeout: 1s}]")
+                try await site.run("run plan.json")
+                try await endTrial(site)
+                try site.scratch.remove("good")
+                try await site.run("run --finish-upgrade", exits: 5)
+                try await site.run("abort")
+                #expect(try await site.run("status", exits: nil).prints("run --rollback").output.hasPrefix("ABORTED"))
+                try await site.run("run --rollback")
+                try expectStep("back v1.35.4", site)
+            }
+        }
+    }
+}

@@ -1,0 +1,20 @@
+import ClusterModel
+import Rollout
+import Testing
+
+@testable import Execution
+
+struct HealthSamplerTests {
+    /// That the cluster is silent shows only after a while.
+    @Test func `a gap begins with the cluster's last word, and takes nothing back that was seen after it`() {
+        let (web, cart) = (Pod.only(of: "web", on: "a"), Pod.only(of: "cart", on: "a"))
+        func at(_ seconds: Int64) -> Instant { Instant(milliseconds: seconds * 1000) }
+        var meter = HealthSampler()
+        _ = meter.samples(of: Cluster([], singles: [web, cart]), at: at(10))
+        #expect(meter.samples(after: [.podGone(web.id, uid: web.uid)], at: at(13)).map(\.healthy) == [0])
+        let gaps = meter.blind(at: at(12))
+        #expect(gaps.allSatisfy { !$0.observed })
+        #expect(gaps.first { $0.subject == web.workload.map(RunHealthSample.Subject.workload) }?.at == at(13))
+        #expect(gaps.first { $0.subject == cart.workload.map(RunHealthSample.Subject.workload) }?.at == at(12))
+    }
+}

@@ -1,0 +1,151 @@
+import ClusterModel
+import Execution
+import Planning
+import Rollout
+import TestSupport
+import Testing
+
+/// Who may start beside nodes that are out, on the cluster as it is.
+struct LiveWaveValidatorTests {
+    private static let target = Version(major: 1, minor: 36, patch: 2)
+
+    /// Nodes `n-1`, `n-2`, …, each with the pod of a workload of its own that asks for so many millicores of 4,000.
+    private func cluster(_ loads: [Int64]) -> Cluster {
+        let names = loads.indices.map { "n-\($0 + 1)" }
+        var pods = names.map { Pod.only(of: "of-\($0)", on: $0) }
+        for index in pods.indices { pods[index].requests = Resources(cpu: loads[index], pods: 1) }
+        return Cluster(names.map(Node.small), singles: pods)
+    }
+
+    /// Of nodes with these loads, where three may be out.
+    private func guests(_ next: [String], beside out: [String] = [], ahead: Int? = nil, loads: [Int64]) -> [String] {
+        let (policy, campaign) = (MaintenancePolicy(maxOut: .count(3)), PlanRequest(purpose: .service))
+        let extra = ahead.map(CountOrPercent.count)
+        let proof = LiveWaveValidator(
+            policy: policy,
+            campaign: campaign,
+            run: "r",
+            time: ManualClock(),
+            drainAhead: extra
+        )
+        let request = EarlyNodeStartValidationInput(
+            candidates: next,
+            out: out,
+            draining: out,
+            version: nil,
+            remaining: next,
+            settled: []
+        )
+        return proof.guests(of: request, in: cluster(loads)).map(\.node)
+    }
+
+    @Test func `all whose pods have a place start together, and fewer where the room is enough for some only`() {
+        #expect(guests(["n-1", "n-2"], loads: [1000, 1000, 1000, 1000]) == ["n-1", "n-2"])
+        // One more pod has a place on each of the last two.
+        #expect(guests(["n-1", "n-2"], loads: [1000, 1000, 3000, 3000]) == ["n-1", "n-2"])
+        #expect(guests(["n-1", "n-2", "n-3"], loads: [1000, 1000, 3000, 3000]).count < 3)
+    }
+
+    @Test func `more than may be out at once start only where nodes are drained ahead`() {
+        let idle: [Int64] = [100, 100, 100, 100, 100, 100]
+        #expect(guests(["n-4", "n-5"], beside: ["n-1", "n-2", "n-3"], loads: idle).isEmpty)
+        #expect(guests(["n-4", "n-5"], beside: ["n-1", "n-2", "n-3"], ahead: 1, loads: idle) == ["n-4"])
+    }
+
+    @Test func `who has no room for its pods lets the others pass, also where one place is left`() {
+        #expect(guests(["n-1", "n-2"], loads: [3900, 500, 3000, 3000]) == ["n-2"])
+        #expect(guests(["n-1", "n-2"], beside: ["n-5", "n-6"], loads: [3900, 500, 3000, 3000, 0, 0]) == ["n-2"])
+    }
+
+    @Test(arguments: [false, true])
+    func `no node starts early if that takes a workload down, unless its pods cannot move anyway`(isPinned: Bool) {
+        var nodes = ["n-1", "n-2"].map(Node.small)
+        (nodes[0].unschedulable, nodes[0].cordonOwner, nodes[1].labels["disk"]) = (true, "r", "ssd")
+        let pods = ["cart-1", "cart-2"].map { name in
+            var pod = Pod.only(of: "cart", on: "n-2")
+            (pod.id.name, pod.uid, pod.nodeSelector) = (name, name, isPinned ? ["disk": "ssd"] : [:])
+            return pod
+        }
+        let workloads = pods.prefix(1).compactMap(\.workload).map { Workload(id: $0, replicas: 2) }
+        let (policy, campaign) = (MaintenancePolicy(maxOut: .count(2)), PlanRequest(purpose: .service))
+        let request = EarlyNodeStartValidationInput(
+            candidates: ["n-2"],
+            out: ["n-1"],
+            draining: [],
+            version: nil,
+            remaining: ["n-2"],
+            settled: []
+        )
+        let guests = LiveWaveValidator(policy: policy, campaign: campaign, run: "r", time: ManualClock())
+            .guests(of: request, in: Cluster(nodes: nodes, pods: pods, workloads: workloads))
+        #expect(guests.map(\.node) == (isPinned ? ["n-2"] : []))
+    }
+
+    // MARK: Upgrades
+
+    private func node(_ name: String, at version: String) -> Node {
+        var node = Node.small(name)
+        node.kubeletVersion = Version(version)
+        if name == "cp" { node.labels = ["node-role.kubernetes.io/control-plane": ""] }
+        return node
+    }
+
+    /// The plan has judged it together with the steps for the nodes, which deal with it.
+    @Test func `a proof does not ask again what the new version does not take`() {
+        var cluster = Cluster(nodes: [node("cp", at: "1.36.3"), node("w-1", at: "1.34.2")])
+        cluster.evidence.isOfKubeadm = true
+        let target = Version(major: 1, minor: 36, patch: 3)
+        let campaign = PlanRequest(purpose: .upgrade(to: target), nodeNames: ["w-1"])
+        let plan = Planner(
+            cluster: cluster,
+            policy: MaintenancePolicy(),
+            campaign: campaign,
+            createdAt: ManualClock().now
+        )
+        .plan()
+        #expect(plan.obstacles.map(\.rule) == [.versionNote])
+        let wave = Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [], version: target)
+        let proof = LiveWaveValidator(policy: MaintenancePolicy(), campaign: campaign, run: "r", time: ManualClock())
+        let verdict = proof.verdict(on: wave, remaining: ["w-1"], settled: [], in: cluster)
+        #expect(verdict == .holds())
+    }
+
+    /// What becomes of the wave of `n-2`, the second of three workers, which a colleague has cordoned or which is down.
+    ///
+    /// - Parameter old: the versions of the workers, and of the only API server.
+    private func verdict(
+        at old: (String, String),
+        to next: Version,
+        _ rest: [String],
+        isDown: Bool
+    ) -> WaveValidationResult {
+        var nodes = ["n-1", "n-2", "n-3"].map { node($0, at: old.0) } + [node("cp", at: old.1)]
+        if isDown { nodes[1].ready = false } else { nodes[1].unschedulable = true }
+        let campaign = PlanRequest(purpose: .upgrade(to: Self.target))
+        let proof = LiveWaveValidator(
+            policy: MaintenancePolicy(maxOut: .count(2)),
+            campaign: campaign,
+            run: "r",
+            time: ManualClock()
+        )
+        let wave = Wave(number: 4, rounds: 1, nodes: ["n-2"], moves: [], version: next)
+        let pods = cluster([100, 100, 100]).pods
+        return proof.verdict(on: wave, remaining: rest, settled: [], in: Cluster(nodes, singles: pods))
+    }
+
+    @Test(arguments: [false, true])
+    func `a worker that is cordoned or down during an upgrade comes last, and the others go on`(isDown: Bool) {
+        let verdict = verdict(at: ("1.35.4", "1.36.2"), to: Self.target, ["n-2", "n-1", "n-3"], isDown: isDown)
+        let waves: [PlannedWave] = if case .replaced(_, let waves) = verdict { waves } else { [] }
+        #expect(Set(waves.dropLast().flatMap(\.nodes)) == ["n-1", "n-3"] && waves.last?.nodes == ["n-2"], "\(verdict)")
+        #expect(waves.allSatisfy { $0.version == "v1.36.2" })
+    }
+
+    @Test func `a worker that the next version of the control plane would leave too far behind is waited for`() {
+        // A kubelet at 1.32 may serve under an API server at 1.35, and not at 1.36.
+        let rest = ["n-2", "n-3", "cp", "n-1", "n-2", "n-3"]
+        let verdict = verdict(at: ("1.32.9", "1.35.4"), to: Version(major: 1, minor: 35), rest, isDown: false)
+        let reason = if case .refuted(let reason, _) = verdict { reason } else { "\(verdict)" }
+        #expect(reason == "n-2 has been cordoned by somebody else")
+    }
+}

@@ -1,0 +1,93 @@
+import BackendAPI
+import ClusterModel
+import Rollout
+import Testing
+
+@testable import Execution
+
+/// What the nodes of a run show of it, event by event.
+struct MaintenanceConditionsTests {
+    /// A run's signs beside its state.
+    private struct RunWithConditions {
+        private let now = Instant(milliseconds: 1_800_000_000_000)
+        private var rollout: RunStateMachine
+        private var signs = MaintenanceConditions(of: "run-1")
+
+        init(past: [RunEvent] = [], leftovers: [String] = [], returns: Bool = true) {
+            var outline = RunSpec([["a"], ["b"]])
+            outline.returnsNodes = returns
+            outline.expected = ExpectedDurations(service: .seconds(3540), round: .seconds(60))
+            rollout = RunStateMachine(outline, after: past, at: now)
+            var nodes = leftovers.map(Node.small)
+            for index in nodes.indices { nodes[index].showsMaintenance = true }
+            signs.begin(with: Cluster(nodes: nodes))
+        }
+
+        /// The signs that change by these events, by node.
+        mutating func show(_ events: [RunEvent]) -> [String: [String]] {
+            var shown: [String: [String]] = [:]
+            for event in events {
+                rollout.apply(event, at: now)
+                for (node, all) in signs.take(event, at: now, in: rollout) {
+                    shown[node] = all.map { "\($0.kind): \($0.text)" }
+                }
+            }
+            return shown
+        }
+    }
+
+    private static let start = RunEvent.takenUp(
+        by: RunSession(who: "ops@a", process: 1, release: "1", plan: "", steps: [])
+    )
+    private let draining: [RunEvent] = [Self.start, .firstWave, .cordoned(node: "a")]
+    private let drained = "drained: all pods that can move have left (run-1)"
+
+    @Test func `each node says when its turn comes, and what is done to it from then on`() {
+        var run = RunWithConditions()
+        func turn(_ hour: String) -> [String] { ["planned: begins at about 2027-01-15T\(hour)Z or earlier (run-1)"] }
+        #expect(run.show([Self.start]) == ["a": turn("08:00"), "b": turn("09:00")])
+        #expect(run.show([.firstWave]).isEmpty)
+        let leaving = ["inMaintenance: the node is being drained (run-1)", "draining: its pods leave (run-1)"]
+        #expect(run.show([.cordoned(node: "a")]) == ["a": leaving])
+        #expect(run.show([.drained(node: "a")]) == ["a": ["inMaintenance: the node is in work (run-1)", drained]])
+        #expect(run.show([.patched, .verified(node: "a")]).isEmpty)
+        #expect(run.show([.uncordoned(node: "a")])["a"] == [])
+    }
+
+    @Test func `a drain names the pod that it waits for, until that leaves`() {
+        var run = RunWithConditions()
+        let pod = PodID(namespace: "shop", name: "web-1")
+        let no = RunEvent.evictionRefused(
+            node: "a",
+            pod: pod,
+            uid: "u",
+            reason: "needs 2, has 2",
+            retryAt: RunSimulation.start
+        )
+        #expect(run.show(draining + [no])["a"]?.last == "draining: waits for shop/web-1: needs 2, has 2 (run-1)")
+        #expect(run.show([no]).isEmpty)
+        #expect(run.show([.evictionAdmitted(node: "a", pod: pod, uid: "u")])["a"]?.last?.contains("leave") == true)
+    }
+
+    @Test func `a run that stops takes back what it planned, and says why a node stays cordoned`() {
+        var run = RunWithConditions()
+        _ = run.show(draining + [.drained(node: "a")])
+        let end = run.show([.nodeFailed(node: "a", phase: .servicing, reason: "exit status 3"), .halted(reason: "a")])
+        #expect(end["b"] == [])
+        #expect(end["a"]?.first == "inMaintenance: the node stays cordoned: exit status 3 (run-1)")
+    }
+
+    @Test func `what a process that died has left is put right by the next one`() {
+        var run = RunWithConditions(past: draining, leftovers: ["b", "z"])
+        let shown = run.show([Self.start, .resumed])
+        #expect(shown["a"]?.last?.hasPrefix("draining") == true)
+        #expect(shown["b"]?.first?.hasPrefix("planned") == true)
+        #expect(shown["z"] == [], "an earlier run had planned it")
+    }
+
+    @Test func `a node that has left for good stays drained`() {
+        var run = RunWithConditions(returns: false)
+        let shown = run.show(draining + [.drained(node: "a"), .verified(node: "a"), .retired(node: "a")])
+        #expect(shown["a"] == [drained])
+    }
+}

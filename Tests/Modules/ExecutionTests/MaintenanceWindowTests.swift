@@ -1,0 +1,177 @@
+import ClusterModel
+import Execution
+import Rollout
+import Testing
+
+/// Maintenance windows by the clocks of real zones, their spring and autumn nights among them.
+struct MaintenanceWindowTests {
+    /// When something of so many minutes may start, from a moment on; both moments are in UTC.
+    typealias WindowExample = (zone: String, days: Set<Int>, hours: String, minutes: Int, now: String, start: String?)
+
+    static let everyDay = Set(0...6)
+    static let rows: [WindowExample] = [
+        // Seoul has no summer time: Saturday 01:00 there is Friday 16:00 UTC.
+        ("Asia/Seoul", [6], "01:00-05:00", 60, now: "2026-11-25T14:00", start: "2026-11-27T16:00"),
+        ("Asia/Seoul", [6], "01:00-05:00", 60, now: "2026-11-27T18:00", start: "2026-11-27T18:00"),
+        // Too late for an hour, so the Saturday after.
+        ("Asia/Seoul", [6], "01:00-05:00", 60, now: "2026-11-27T19:30", start: "2026-12-04T16:00"),
+        ("Asia/Seoul", [6], "01:00-05:00", 300, now: "2026-11-27T19:30", start: nil),
+        // Across midnight: the day is the one on which it opens.
+        ("UTC", [5], "22:00-04:00", 60, now: "2026-11-28T02:00", start: "2026-11-28T02:00"),
+        ("UTC", [5], "22:00-04:00", 60, now: "2026-11-29T02:00", start: "2026-12-04T22:00"),
+        // Berlin, spring: 02:00 to 03:00 never comes on 2027-03-28, so 02:30 is 03:00, which is 01:00 UTC.
+        ("Europe/Berlin", [0], "02:30-05:00", 60, now: "2027-03-27T20:00", start: "2027-03-28T01:00"),
+        // From 01:30 to 03:30 are only 60 minutes in that night.
+        ("Europe/Berlin", [0], "01:30-03:30", 60, now: "2027-03-27T20:00", start: "2027-03-28T00:30"),
+        ("Europe/Berlin", [0], "01:30-03:30", 61, now: "2027-03-27T20:00", start: "2027-04-03T23:30"),
+        // Berlin, autumn: 02:30 comes twice on 2026-10-25; the window opens at the second, 01:30 UTC.
+        ("Europe/Berlin", [0], "02:30-05:00", 60, now: "2026-10-24T20:00", start: "2026-10-25T01:30"),
+        // And closes at the first: 01:00 to 02:30 is 90 minutes, not 150.
+        ("Europe/Berlin", [0], "01:00-02:30", 90, now: "2026-10-24T20:00", start: "2026-10-24T23:00"),
+        ("Europe/Berlin", [0], "01:00-02:30", 91, now: "2026-10-24T20:00", start: nil),
+        // New York, before and after its clocks go back on 2026-11-01.
+        ("America/New_York", [6], "23:00-23:59", 30, now: "2026-10-31T12:00", start: "2026-11-01T03:00"),
+        ("America/New_York", [6], "23:00-23:59", 30, now: "2026-11-02T12:00", start: "2026-11-08T04:00"),
+        // Lord Howe's clocks move by half an hour; Kathmandu is 5:45 ahead; St. John's 3:30 behind.
+        ("Australia/Lord_Howe", [0], "02:15-03:00", 30, now: "2026-10-03T10:00", start: "2026-10-03T15:30"),
+        ("Asia/Kathmandu", everyDay, "01:00-02:00", 60, now: "2026-11-25T12:00", start: "2026-11-25T19:15"),
+        ("America/St_Johns", everyDay, "01:00-02:00", 60, now: "2026-11-25T12:00", start: "2026-11-26T04:30"),
+        // The whole day, and days that touch count as one.
+        ("UTC", everyDay, "00:00-00:00", 600, now: "2026-11-25T23:00", start: "2026-11-25T23:00"),
+    ]
+
+    private func instant(_ text: String) throws -> Instant { try #require(Instant(text: text + ":00Z")) }
+
+    @Test(arguments: rows) func `nothing starts that would not end inside`(row: WindowExample) throws {
+        let now = try instant(row.now)
+        let zone = try #require(TimeZoneTable(systemZone: row.zone, from: now))
+        let clock = row.hours.split { !$0.isNumber }.compactMap { Int($0) }
+        let (opens, closes) = (clock[0] * 60 + clock[1], clock[2] * 60 + clock[3])
+        let schedule = WindowSchedule([MaintenanceWindow(days: row.days, start: opens, end: closes, zone: zone)])
+        let start = schedule.start(for: .seconds(60 * row.minutes), from: now)
+        #expect(try start == row.start.map(instant))
+        if let start { #expect(schedule.closing(after: start).map { $0 > start } == true) }
+    }
+
+    @Test func `a zone that nobody knows is none`() {
+        #expect(TimeZoneTable(systemZone: "Asia/Soul", from: RunSimulation.start) == nil)
+    }
+
+    @Test(arguments: ["Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "Asia/Seoul", "Africa/Casablanca"])
+    func `every minute of two years is in at most one opening a day, and inside its hours`(name: String) throws {
+        let start = try instant("2026-01-01T00:00")
+        let zone = try #require(TimeZoneTable(systemZone: name, from: start))
+        let schedule = WindowSchedule([MaintenanceWindow(days: Self.everyDay, start: 60, end: 300, zone: zone)])
+        var (now, openings) = (start, 0)
+        while now < start + .seconds(720 * 86_400) {
+            let opens = try #require(schedule.start(for: .seconds(60), from: now))
+            now = try #require(schedule.closing(after: opens))
+            #expect(now.since(opens) >= .seconds(2.5 * 3600) && now.since(opens) <= .seconds(5 * 3600), "\(opens)")
+            openings += 1
+        }
+        #expect(openings >= 719 && openings <= 721)
+    }
+
+    @Test func `a plan's waves lie in the openings that the run will use`() throws {
+        let schedule = WindowSchedule([MaintenanceWindow(days: [6], start: 60, end: 300, zone: .utc)])
+        let (hour, now) = (Duration.seconds(3600), try instant("2026-12-17T08:00"))
+        let waves = (1...5).map { (number: $0, time: hour, soak: $0 == 1 ? hour : Duration.zero) }
+        let openings = WindowCalendar(schedule, waves: waves, from: now).openings
+        #expect(openings.map(\.waves) == [[1, 2, 3], [4, 5]])
+        #expect(openings.map { schedule.text($0.start) } == ["Sat 2026-12-19 01:00 UTC", "Sat 2026-12-26 01:00 UTC"])
+        let long = waves + [(number: 6, time: hour * 5, soak: .zero)]
+        #expect(WindowCalendar(schedule, waves: long, from: now).tooLong == 6)
+    }
+
+    // MARK: Runs, which begin on Friday 2027-01-15 at 08:00 UTC
+
+    @Test func `a campaign of three nights starts nothing outside of its windows`() throws {
+        var voyage = RunSimulation(seed: 5, workers: 6, apps: 3)
+        let seoul = try #require(TimeZoneTable(systemZone: "Asia/Seoul", from: RunSimulation.start))
+        // Two waves fit into an opening of 90 minutes: after the second, less than 80 are left.
+        voyage.open(daily: 60..<150, in: seoul, forServicesOf: 5100)
+        voyage.serviceTime = .seconds(150)
+        let begun = try voyage.finish().moments(of: \.isAdmission)
+        #expect(begun.count == 6)
+        for instant in begun { #expect(voyage.outline.windows.start(for: .seconds(5160), from: instant) == instant) }
+        #expect(Set(begun.map { ($0 + .seconds(9 * 3600)).milliseconds / 86_400_000 }).count == 3, "\(begun)")
+        #expect(voyage.holds.count { $0.contains("maintenance window") } == 3, "\(voyage.holds)")
+    }
+
+    @Test func `between its windows a run keeps nobody from the cluster, and waits for whoever is there`() throws {
+        var voyage = RunSimulation(seed: 5, workers: 4, apps: 3)
+        voyage.open(daily: 60..<150, forServicesOf: 5100)
+        // A colleague comes ten minutes before the first window, which opens at 01:00, and stays for half an hour.
+        let opens = try instant("2027-01-16T01:00")
+        voyage.change {
+            $0.plan(.colleagueAtWork(.seconds(1800)), after: opens.since(RunSimulation.start) - .seconds(600))
+        }
+        let first = try #require(try voyage.finish().moments(of: \.isAdmission).first)
+        #expect(first >= opens + .seconds(86_400), "what is left of the window then is too short for a wave")
+        #expect(voyage.holds.contains("the cluster is taken by kim"))
+        #expect(voyage.holds.contains { $0.hasSuffix("opens at Sat 2027-01-16 01:00 UTC") })
+    }
+
+    @Test func `a run that is resumed after its clock was set back follows the windows by the new clock`() throws {
+        var voyage = RunSimulation(seed: 5, workers: 6, apps: 3)
+        voyage.open(daily: 450..<720, forServicesOf: 300)
+        // The run begins at 08:00 by a clock that is three hours ahead.
+        let known = try voyage.die(at: 60).state.journal.count
+        voyage.setClock(by: .seconds(-3 * 3600))
+        let later = try voyage.finish().state.journal.dropFirst(known)
+        let begun = later.filter { $0.event?.isAdmission == true }.map(\.at)
+        // It is about 05:00, and the window opens two and a half hours later. The record's time goes on from 08:00.
+        #expect(!begun.isEmpty && begun.allSatisfy { $0 > RunSimulation.start + .seconds(2 * 3600) }, "\(begun)")
+        #expect(later.contains { $0.event?.whyHeld?.hasSuffix("opens at Fri 2027-01-15 07:30 UTC") == true })
+    }
+
+    @Test func `a wave that is longer than every window halts the run and says so`() throws {
+        var voyage = RunSimulation(seed: 5, workers: 2, apps: 1)
+        voyage.open(daily: 60..<120, forServicesOf: 7200)
+        #expect(try voyage.live()?.whyHalted?.contains("longer than every maintenance window") == true)
+        #expect(voyage.cordoned == voyage.foreign)
+    }
+
+    // MARK: Nodes that are out when a window closes
+
+    /// An opening of an hour from 08:00 on, and one from 10:00 on; the first step takes 90 minutes on the first node.
+    private func overrunning(_ policy: WindowClosePolicy) -> RunSimulation {
+        var voyage = RunSimulation(seed: 6, workers: 4, apps: 3, waveSize: 2)
+        voyage.open(daily: 480..<540, 600..<660, forServicesOf: 1200)
+        voyage.outline.onWindowClose = policy
+        voyage.change { $0.faults.slow = ["n001": .seconds(5400)] }
+        return voyage
+    }
+
+    private func boots(_ voyage: RunSimulation) -> [String: Instant] {
+        voyage.state.journal.reduce(into: [:]) { if case .rebooting(let node, _, _) = $1.event { $0[node] = $1.at } }
+    }
+
+    @Test func `nodes that are out are finished after the window, where the policy says so`() throws {
+        let boots = boots(try overrunning(.finish).finish())
+        #expect(try #require(boots["n001"]) < RunSimulation.start + .seconds(6000))
+    }
+
+    @Test func `nodes that are out stop after their step until the next window, where the policy says so`() throws {
+        let voyage = try overrunning(.pause).finish()
+        let boots = boots(voyage)
+        for (node, boot) in boots { #expect(voyage.outline.windows.closing(after: boot) != nil, "\(node) at \(boot)") }
+        #expect(try #require(boots["n001"]) >= RunSimulation.start + .seconds(7200))
+        #expect(voyage.holds.contains { $0.contains("the maintenance window has closed") })
+    }
+
+    @Test func `nodes that only drain when the window closes go back to service until the next one`() throws {
+        var voyage = overrunning(.pause)
+        voyage.outline.waves.removeLast()
+        voyage.outline.deadlines.drain = .seconds(86_400)
+        // A budget that lets nobody go holds the drain up until long after the closing.
+        for app in voyage.state.apps {
+            voyage.change { $0.plan(.tightened(app: app)) }
+            voyage.change { $0.plan(.loosened(app: app), after: .seconds(7200)) }
+        }
+        #expect(try voyage.live() == .finished)
+        let returns = voyage.events.count { if case .uncordoned = $0 { true } else { false } }
+        #expect(returns > 2, "some went back without service")
+        for name in voyage.waves[0] { #expect(voyage.state.hosts[name]?.done["patch"] == 1) }
+    }
+}

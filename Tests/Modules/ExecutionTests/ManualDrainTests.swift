@@ -1,0 +1,56 @@
+import BackendAPI
+import ClusterModel
+import Execution
+import Planning
+import Rollout
+import TestSupport
+import Testing
+
+/// A node that somebody empties by hand.
+struct ManualDrainTests {
+    private let start = Instant(milliseconds: 0)
+
+    private func cluster(isCordoned: Bool = false) -> Cluster {
+        var nodes: [Node] = [.small("a"), .small("b")]
+        nodes[0].unschedulable = isCordoned
+        return Cluster(nodes, singles: [.only(of: "web", on: "a")])
+    }
+
+    private var plan: Plan {
+        let campaign = PlanRequest(purpose: .replace(node: "a", with: nil), awaitsUncordon: true)
+        let policy = MaintenancePolicy(defaultBudget: nil)
+        return Planner(cluster: cluster(), policy: policy, campaign: campaign, createdAt: start).plan()
+    }
+
+    private func record(_ plan: Plan) throws -> RunRecord {
+        try RunRecord(drainOf: "a", plan, cluster: "lab", by: "kim@desk", process: 1, at: start)
+    }
+
+    private func drain(_ control: FakeControl, wasCordoned: Bool) async throws -> RunConclusion {
+        let drain = NodeDrain("a", plan, as: try record(plan), limit: .seconds(600), podLimit: nil)
+        let run = drain.run(on: control, journal: FakeJournal(), time: ManualClock(), wasCordoned: wasCordoned) { _ in }
+        return try await run.run()
+    }
+
+    @Test(arguments: [true, false])
+    func `a drain that fails takes back what was lent, and a foreign cordon stays`(wasCordoned: Bool) async throws {
+        let control = FakeControl(cluster(isCordoned: wasCordoned), refusal: .impossible(message: "two budgets"))
+        #expect(try await drain(control, wasCordoned: wasCordoned).whyHalted != nil)
+        #expect(await control.writes == ["cordon a", wasCordoned ? "recall a" : "uncordon a", "release"])
+        #expect(await control.vacated.isEmpty)
+    }
+
+    @Test func `a node that leaves for good is closed once it is empty`() async throws {
+        let control = FakeControl(cluster())
+        #expect(try await drain(control, wasCordoned: false) == .finished)
+        #expect(await control.writes == ["cordon a", "evict shop/web", "release"])
+        #expect(await control.vacated == ["a"])
+    }
+
+    @Test func `a drain that first has to wait for a budget is recorded with its node`() throws {
+        var plan = plan
+        // So the planner leaves it while the budget lets no pod go.
+        plan.waves = []
+        #expect(try LoadedPlan(of: record(plan)).plan.nodes == ["a"])
+    }
+}

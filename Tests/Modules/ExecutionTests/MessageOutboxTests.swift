@@ -1,0 +1,39 @@
+import Execution
+import TestSupport
+import Testing
+
+/// Messages to others, and what becomes of them when nobody takes them.
+struct MessageOutboxTests {
+    /// Until the task is cancelled.
+    private static func hang() async {
+        let (forever, end) = AsyncStream.makeStream(of: Void.self)
+        for await _ in forever {}
+        end.finish()
+    }
+
+    @Test func `what nobody takes in time is left, in its order`() async throws {
+        let time = ManualClock()
+        let box = MessageOutbox<Int>(time: time) { message in
+            guard message == 2 else { return }
+            await time.pass(.seconds(15), whileWaiting: 1)
+            await Self.hang()
+        }
+        try await box.during { for message in 1...3 { box.put(message) } }
+        #expect(box.left == [2, 3])
+    }
+
+    @Test func `a receiver that hangs does not hold up another one`() async throws {
+        let time = ManualClock()
+        let hung = MessageOutbox<Int>(time: time) { _ in await Self.hang() }
+        let well = MessageOutbox<Int>(time: time) { message in
+            if message == 3 { await time.pass(.seconds(60), whileWaiting: 1) }
+        }
+        try await MessageOutbox.during([hung, well], time: time, limit: .seconds(60), patience: nil) {
+            for message in 1...3 {
+                hung.put(message)
+                well.put(message)
+            }
+        }
+        #expect(hung.left == [1, 2, 3])
+    }
+}

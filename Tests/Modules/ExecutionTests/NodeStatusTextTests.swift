@@ -1,0 +1,33 @@
+import Execution
+import Rollout
+import Testing
+
+/// What `status` and the board say of a node.
+struct NodeStatusTextTests {
+    private func words(_ node: String, _ waves: [[String]], _ events: [RunEvent]) -> String {
+        let rollout = RunStateMachine(RunSpec(waves, steps: ["patch", "restart"]), after: events)
+        return NodeStatusText(rollout, reason: rollout.conclusion?.whyHalted, isAtWork: false).text(of: node)
+    }
+
+    @Test func `the next step may have begun only if the process died`() {
+        let service: [RunEvent] = [.firstWave, .cordoned(node: "a"), .drained(node: "a"), .patched]
+        let next = "cordoned and drained; step 2 of 2, \u{201C}restart\u{201D} is next"
+        #expect(words("a", [["a"]], service) == "\(next), and may have begun")
+        let stop: [RunEvent] = [.interrupted, .hurried, .halted(reason: "interrupted")]
+        #expect(words("a", [["a"]], service + stop) == next)
+    }
+
+    @Test func `a wave keeps its number when the nodes of an earlier one have started before their turn`() {
+        let early: [RunEvent] = [
+            .firstWave, .joined(node: "b", healthy: []), .cordoned(node: "a"), .cordoned(node: "b"),
+        ]
+        let served = ["a", "b"].flatMap { node -> [RunEvent] in
+            [.drained(node: node), .verified(node: node), .uncordoned(node: node)]
+        }
+        let reason = "wave 2 is done, and the run was to end there"
+        let events = early + served + [.waveFinished(wave: 1), .halted(reason: reason)]
+        let waves = [["a"], ["b"], ["c"], ["d"]]
+        #expect(words("c", waves, events) == reason)
+        #expect(words("d", waves, events) == "waits for wave 4")
+    }
+}

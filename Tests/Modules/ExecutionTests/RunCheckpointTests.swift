@@ -1,0 +1,160 @@
+import ClusterModel
+import Execution
+import Planning
+import Rollout
+import TestSupport
+import Testing
+
+/// What lies in the cluster for another machine says as much as the journal, and stays small.
+struct RunCheckpointTests {
+    /// As it lies in the cluster after these events.
+    private static func kept(_ events: [RecordedEvent], of outline: RunSpec) throws -> SharedRunState {
+        var (rollout, digest) = (RunStateMachine(outline), RunCheckpoint())
+        for entry in events {
+            digest.add(entry, in: rollout.wave)
+            rollout.apply(entry.event, at: entry.at)
+        }
+        let state = SharedRunState(run: .first, holder: "a", who: "ops@a", savedAt: RunSimulation.start)
+            .standing(as: rollout, planned: outline.waves)
+        return try SharedRunState(text: try state.holding(digest).text())
+    }
+
+    private static func fold(_ events: [RecordedEvent], _ outline: RunSpec) -> RunStateMachine {
+        var rollout = RunStateMachine(outline)
+        for entry in events { rollout.apply(entry.event, at: entry.at) }
+        rollout.apply(.resumed, at: RunSimulation.start)
+        return rollout
+    }
+
+    /// The first releases wrote the four bytes of its digest without leading zeros.
+    @Test(arguments: [
+        ("root@vm d5f5b074", "root@vm d5f5b074", true), ("root@vm 5f5074", "root@vm 05f50704", false),
+        ("root@vm 5f574", "root@vm 05f50704", true), ("root@vm 0a01", "root@vm 000a0001", true),
+        ("root@other d5f5b074", "root@vm d5f5b074", false),
+    ])
+    func `a machine knows its own copy, also in its earliest spelling`(written: String, holder: String, isOwn: Bool) {
+        let state = SharedRunState(run: .first, holder: written, who: "ops@a", savedAt: RunSimulation.start)
+        #expect(state.isWritten(by: holder) == isOwn)
+    }
+
+    @Test(arguments: 1...UInt64(TestThoroughness.cases(2, of: 10)))
+    func `whenever a run dies, the same state follows from what lies in the cluster`(seed: UInt64) throws {
+        var random = SplitMix(seed: seed)
+        var voyage = RunSimulation(seed: seed, workers: 8, apps: 3, waveSize: 1 + random.below(3))
+        voyage.outline.maxFailures = 2
+        voyage.outline.undoesFailures = random.chance(50)
+        voyage.allowUndo()
+        (voyage.outline.waves[0].isCanary, voyage.outline.soak) = (true, .seconds(60))
+        voyage.change { $0.faults = SimulatedWorld.FaultSettings(stepFails: 10, neverReady: 5) }
+        var looks = 0
+        for attempt in 1... {
+            let conclusion = try voyage.live(dyingAt: voyage.instants + 1 + random.below(60))
+            let events = voyage.state.journal.compactMap { line in
+                line.event.map { RecordedEvent(at: line.at, event: $0) }
+            }
+            let kept = try Self.kept(events, of: voyage.outline)
+            let whole = Self.fold(events, voyage.outline)
+            let taken = Self.fold(kept.story, voyage.outline)
+            Self.expect(taken, toBeAs: whole, "seed \(seed), attempt \(attempt)")
+            // And once more, as the machine that took over keeps it in its turn.
+            let again = try Self.kept(kept.story, of: voyage.outline)
+            Self.expect(Self.fold(again.story, voyage.outline), toBeAs: whole, "again, seed \(seed), \(attempt)")
+            looks += 1
+            if conclusion == .finished { break }
+            voyage.change { $0.switchOn() }
+            try #require(attempt < 300)
+        }
+        #expect(looks > 3)
+    }
+
+    private static func expect(_ taken: RunStateMachine, toBeAs whole: RunStateMachine, _ comment: Comment) {
+        #expect(taken.waveIndex == whole.waveIndex, comment)
+        #expect(taken.outline.waves.map(\.nodes) == whole.outline.waves.map(\.nodes), comment)
+        #expect(taken.isAdmitted == whole.isAdmitted, comment)
+        #expect(taken.baseline == whole.baseline || !whole.isAdmitted && whole.soakEnd == nil, comment)
+        #expect(taken.soakEnd == whole.soakEnd, comment)
+        #expect(taken.marks == whole.marks && taken.stopping == whole.stopping, comment)
+        #expect(taken.conclusion == whole.conclusion && taken.isAborting == whole.isAborting, comment)
+        for (name, progress) in whole.nodes {
+            let other = taken.nodes[name]
+            #expect(other?.phase == progress.phase, "\(comment): \(name)")
+            #expect(other?.isCordoned == progress.isCordoned, "\(comment): \(name)")
+            #expect(other?.stepsDone == progress.stepsDone && other?.failure == progress.failure, comment)
+            #expect(other?.rebootedFrom == progress.rebootedFrom && other?.remark == progress.remark, comment)
+            if progress.phase != .recovered { #expect(other?.changed == progress.changed, comment) }
+        }
+    }
+
+    @Test func `a machine that takes over while a canary is watched also watches the workloads`() throws {
+        let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
+        var outline = RunSpec([["a"], ["b"]], steps: [])
+        (outline.waves[0].isCanary, outline.soak) = (true, .seconds(60))
+        let events: [RunEvent] = [
+            .waveAdmitted(wave: 1, healthy: [WorkloadHealth(workload: web, healthy: 3)]), .cordoned(node: "a"),
+            .drained(node: "a"), .verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1),
+        ]
+        let kept = try Self.kept(events.map { RecordedEvent(at: RunSimulation.start, event: $0) }, of: outline)
+        let taken = Self.fold(kept.story, outline)
+        #expect(taken.soakEnd == RunSimulation.start + .seconds(60))
+        #expect(taken.baseline == [web: 3])
+    }
+
+    @Test(arguments: [false, true])
+    func `a machine that takes over knows which nodes have not started a pod yet`(hasStarted: Bool) throws {
+        let outline = RunSpec([["a"], ["b"]], steps: [])
+        var events: [RunEvent] = [
+            .waveAdmitted(wave: 1, healthy: []), .cordoned(node: "a"), .drained(node: "a"),
+            .probeUnavailable(node: "a", reason: "no right"), .verified(node: "a"), .uncordoned(node: "a"),
+            .waveFinished(wave: 1),
+        ]
+        if hasStarted { events.append(.podStarted(node: "a", pod: PodID(namespace: "shop", name: "web-1"))) }
+        let kept = try Self.kept(events.map { RecordedEvent(at: RunSimulation.start, event: $0) }, of: outline)
+        #expect((Self.fold(kept.story, outline).nodes["a"]?.podProof == .awaitsFirstPod) == !hasStarted)
+    }
+
+    @Test func `the state of 5,000 nodes and 4,000 workloads fits into a ConfigMap all the way`() throws {
+        let names = (1...5000).map { "rack-12-machine-\(10_000 + $0)" }
+        let waves = stride(from: 0, to: 5000, by: 250).map { Array(names[$0..<$0 + 250]) }
+        let outline = RunSpec(waves, steps: ["drain", "upgrade", "reboot"])
+        let health = (1...4000).map { number in
+            let id = WorkloadID(kind: "Deployment", namespace: "team-\(number % 200)", name: "service-\(number)-api")
+            return WorkloadHealth(workload: id, healthy: 12)
+        }
+        var (rollout, digest) = (RunStateMachine(outline), RunCheckpoint())
+        var now = RunSimulation.start
+        func add(_ event: RunEvent) {
+            now = now + .seconds(3)
+            digest.add(RecordedEvent(at: now, event: event), in: rollout.wave)
+            rollout.apply(event, at: now)
+        }
+        let lists = PlaybookStepNamesForNodes.lists(of: outline.steps)
+        add(.takenUp(by: RunSession(who: "ops@laptop", process: 1, release: "1", plan: "abc", steps: lists)))
+        var largest = 0
+        for (index, nodes) in waves.enumerated() {
+            let coming = waves[(index + 1)...].flatMap { $0 }
+            add(.steering(nodes: coming + nodes))
+            add(.steered(nodes: coming, trouble: nil))
+            add(.waveAdmitted(wave: index + 1, healthy: health))
+            for node in nodes {
+                add(.cordoned(node: node))
+                add(.drained(node: node))
+                for (step, name) in ["drain", "upgrade", "reboot"].enumerated() {
+                    let output = String(repeating: "a long story ", count: 200)
+                    let report = StepReport(name: name, outcome: .done, output: output)
+                    add(.stepFinished(node: node, step: step, report: report))
+                }
+                add(.verified(node: node))
+                add(.uncordoned(node: node))
+            }
+            // The first, the last, and some between.
+            if index % 6 == 0 {
+                let state = SharedRunState(run: .first, holder: "a", who: "ops@laptop", savedAt: now)
+                let text = try state.standing(as: rollout, planned: outline.waves).holding(digest).text()
+                largest = max(largest, text.utf8.count)
+            }
+            add(.waveFinished(wave: index + 1))
+        }
+        // A plan of as many nodes has its place beside it: a ConfigMap takes 1 MiB.
+        #expect(largest < 750_000, "\(largest) bytes")
+    }
+}

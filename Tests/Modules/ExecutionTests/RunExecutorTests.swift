@@ -1,0 +1,233 @@
+import ClusterModel
+import Config
+import Execution
+import Planning
+import Rollout
+import Synchronization
+import TestSupport
+import Testing
+
+/// One process on fakes: what it writes to the cluster and to its journal, and in which order.
+struct RunExecutorTests {
+    private let emptied: [RunEvent] = [.firstWave, .cordoned(node: "a"), .drained(node: "a")]
+    private let withPod = Cluster(nodes: [.small("a"), .small("b")], pods: [.only(of: "web", on: "a")])
+
+    @Test func `a node is cordoned, served and given back with the lease, and whoever watches sees it`() async throws {
+        let rig = RunExecutorFixture()
+        let seen = Mutex<[RunStatus]>([])
+        let run = rig.process { if case .standing(let standing) = $0 { seen.withLock { $0.append(standing) } } }
+        #expect(try await run.run() == .finished)
+        #expect(await rig.control.writes == ["cordon a", "uncordon a", "release"])
+        #expect(await rig.shell.performed == ["a patch"])
+        #expect(await rig.journal.events.last == .finished)
+        #expect(await rig.journal.hasInOrder("intent cordon", "event cordoned"))
+        let standings = seen.withLock { $0 }
+        #expect(standings.contains { $0.nodes.first?.phase == .servicing })
+        #expect(standings.contains { $0.nodes.first?.step == "patch" })
+        #expect(standings.last?.done == 1)
+        #expect(standings.allSatisfy { $0.wave == 1 && $0.waves == 1 && $0.total == 1 })
+    }
+
+    @Test func `notices and retries of a preparation that fails are in the journal`() async throws {
+        let shell = FakeShell(.failed) { pass in
+            pass.tell(.notice(step: "pull", text: "slow mirror"))
+            pass.tell(.retry(step: "pull", failedAttempt: 1, of: 2, reason: "exit status 3"))
+        }
+        var rig = RunExecutorFixture(shell: shell)
+        (rig.preparations, rig.steps) = ([PlaybookStep(name: "pull", run: "true")], [])
+        rig.outline = RunSpec([["a"]], steps: [])
+        rig.outline.prepares = ["a"]
+        #expect(try await rig.process().run().whyHalted != nil)
+        #expect(await rig.journal.hasInOrder("event stepNotice", "event stepRetried", "event nodeFailed"))
+        #expect(await rig.journal.events.contains(.stepNotice(node: "a", step: "pull", text: "slow mirror")))
+    }
+
+    @Test func `a failed step is not done again, and its node stays cordoned`() async throws {
+        let rig = RunExecutorFixture(shell: FakeShell(.failed))
+        let run = rig.process()
+        #expect(try await run.run().whyHalted != nil)
+        #expect(await rig.shell.performed == ["a patch"])
+        #expect(await rig.control.writes == ["cordon a", "release"])
+        #expect(await run.cordonedNodes == ["a"])
+    }
+
+    @Test func `a run that died after its step goes on behind it`() async throws {
+        let rig = RunExecutorFixture(past: emptied + [.patched])
+        #expect(try await rig.process().run() == .finished)
+        #expect(await rig.shell.performed.isEmpty)
+        #expect(await rig.control.writes == ["uncordon a", "release"])
+    }
+
+    @Test func `a node that somebody has given back while no process was at work is his`() async throws {
+        let rig = RunExecutorFixture(on: FakeControl(withPod), past: emptied)
+        #expect(try await rig.process().run() == .finished)
+        #expect(await rig.control.writes == ["release"])
+        #expect(await rig.shell.performed.isEmpty)
+        let reasons = await rig.journal.events.compactMap {
+            if case .skipped("a", let why, _) = $0 { why } else { nil }
+        }
+        #expect(reasons.first?.contains("given back by somebody during its maintenance") == true)
+    }
+
+    @Test func `no pod leaves a node that a dead process had uncordoned, until that is closed again`() async throws {
+        let rig = RunExecutorFixture(on: FakeControl(withPod), past: [.firstWave, .cordoned(node: "a")])
+        #expect(try await rig.process().run() == .finished)
+        let writes = await rig.control.writes
+        #expect(writes.first == "cordon a" && writes.contains { $0.hasPrefix("evict") }, "\(writes)")
+    }
+
+    @Test func `on its way through two versions a node is prepared for each`() async throws {
+        var rig = RunExecutorFixture(["a", "a"])
+        (rig.preparations, rig.steps) = ([PlaybookStep(name: "fetch images", run: "true")], [])
+        (rig.outline.steps, rig.outline.prepares, rig.judge) = (
+            ["a": []], ["a"], AlwaysRejectValidator(reason: "not now")
+        )
+        for index in 0..<2 { rig.outline.waves[index].version = Version(major: 1, minor: 35 + index) }
+        let (prepared, tell) = AsyncStream<Void>.makeStream()
+        let run = rig.process { if case .event(.prepared, _) = $0 { tell.yield() } }
+        async let conclusion = run.run()
+        for await _ in prepared { break }
+        run.interrupt()
+        _ = try await conclusion
+        #expect(await rig.shell.performed == ["a fetch images", "a fetch images"])
+    }
+
+    @Test func `a cluster that another run holds is left alone`() async throws {
+        let rig = RunExecutorFixture(on: FakeControl(leaseHolder: "run-0"))
+        await #expect(throws: ExecutionError.leaseHeld(by: "run-0", renewed: nil)) { try await rig.process().run() }
+        #expect(await rig.control.writes.isEmpty)
+        #expect(await rig.journal.events.isEmpty)
+    }
+
+    @Test func `no script begins if the lease was lost while its machine was reached`() async throws {
+        let (control, time) = (FakeControl(), ManualClock(at: RunSimulation.start))
+        let shell = FakeShell { pass in
+            time.leap(.seconds(6))
+            await control.loseLease(to: "run-2")
+            try await pass.admit()
+        }
+        var rig = RunExecutorFixture(on: control, shell: shell)
+        rig.time = time
+        await #expect(throws: ExecutionError.leaseLost(to: "run-2")) { try await rig.process().run() }
+        #expect(await shell.performed.isEmpty)
+    }
+
+    @Test func `a wave that cannot be proven says why and until when, once`() async throws {
+        var rig = RunExecutorFixture()
+        rig.judge = AlwaysRejectValidator(reason: "budget web is spent")
+        let (waits, tell) = AsyncStream<RunWaitReason>.makeStream()
+        let run = rig.process { if case .waiting(let wait, _) = $0 { tell.yield(wait) } }
+        async let conclusion = run.run()
+        var told = waits.makeAsyncIterator()
+        let limit = RunSimulation.start + RunTimeouts().recover
+        #expect(await told.next() == .unproven(wave: 1, reason: "budget web is spent", until: limit))
+        run.interrupt()
+        _ = try await conclusion
+        tell.finish()
+        #expect(await told.next() == nil)
+        #expect(await rig.control.writes == ["release"])
+    }
+
+    @Test func `Ctrl-C ends the wait for nodes that do not come back, and the run names them`() async throws {
+        let (waits, tell) = AsyncStream<Void>.makeStream()
+        let rig = RunExecutorFixture(on: FakeControl(waits: tell))
+        let run = rig.process()
+        async let conclusion = run.run()
+        for await _ in waits { break }
+        run.interrupt()
+        let reason = "a is not back in service yet: the next run sees to that, or `evenkeel uncordon a`"
+        let end = try await conclusion
+        #expect(end == .halted(reason: reason))
+        #expect(await rig.journal.events.last == .halted(reason: reason))
+        #expect(await rig.control.writes.last == "release")
+    }
+
+    /// One replica stands on a node that stays in service, the other beside the primary.
+    @Test func `only the pod that leads is switched over, once, before its eviction`() async throws {
+        let workload = WorkloadID(kind: "StatefulSet", namespace: "data", name: "pg")
+        let owner = OwnerReference(kind: "StatefulSet", name: "pg")
+        var pods = [("pg-0", "a"), ("pg-1", "a"), ("pg-2", "b")].map { name, node in
+            Pod(id: PodID(namespace: "data", name: name), uid: name, node: node, owner: owner, workload: workload)
+        }
+        pods[0].leads = true
+        let cluster = Cluster(nodes: withPod.nodes, pods: pods, workloads: [Workload(id: workload, replicas: 3)])
+        let control = FakeControl(cluster)
+        let switched = Mutex<[String]>([])
+        var rig = RunExecutorFixture(on: control)
+        rig.switchOver = { leader, successor in
+            let evicted = await control.writes.count { $0.hasSuffix("\(leader.id)") }
+            switched.withLock { $0.append("\(leader.id) to \(successor?.node ?? "none") after \(evicted) evictions") }
+            return nil
+        }
+        #expect(try await rig.process().run() == .finished)
+        #expect(switched.withLock { $0 } == ["data/pg-0 to b after 0 evictions"])
+        let evictions = await control.writes.filter { $0.hasPrefix("evict") }.sorted()
+        #expect(evictions == ["evict data/pg-0", "evict data/pg-1"])
+    }
+
+    // MARK: A person lets the run do without a node
+
+    @Test(arguments: [true, false])
+    func `a step that hangs is ended, and the others go on`(endsWhenTold: Bool) async throws {
+        var rig = RunExecutorFixture(["a", "b"], shell: FakeShell(hangingOn: "a", endsWhenTold: endsWhenTold))
+        rig.steps[0].retries = 3
+        let run = rig.process()
+        async let conclusion = run.run()
+        await rig.shell.hangs()
+        run.skip("a", by: "ops@desk")
+        let reason = try await conclusion.whyHalted
+        #expect(reason?.hasPrefix("all other nodes are done, but a: was left out by ops@desk") == true)
+        #expect(await rig.shell.performed == ["a patch", "b patch"])
+        #expect(await rig.control.writes == ["cordon a", "cordon b", "uncordon b", "release"])
+    }
+
+    @Test func `a node whose turn is still to come stays in service`() async throws {
+        let rig = RunExecutorFixture(["a", "b"], shell: FakeShell(hangingOn: "a", endsWhenTold: true))
+        let run = rig.process()
+        async let conclusion = run.run()
+        await rig.shell.hangs()
+        run.skip("b", by: "ops@desk")
+        await rig.shell.release()
+        #expect(try await conclusion == .finished)
+        #expect(await rig.shell.performed == ["a patch"])
+        #expect(await rig.journal.events.contains(.skipped(node: "b", reason: "was left out by ops@desk")))
+    }
+
+    // MARK: Steering
+
+    private func steering(
+        unmarkable: Set<String> = [],
+        shell: FakeShell = FakeShell(),
+        past: [RunEvent] = []
+    ) -> RunExecutorFixture {
+        let control = FakeControl(Cluster(nodes: ["a", "b", "c"].map(Node.small)), unmarkable: unmarkable)
+        var rig = RunExecutorFixture(["a", "b", "c"], on: control, shell: shell, past: past)
+        rig.outline.steers = true
+        return rig
+    }
+
+    /// Also after a process that was killed amid marking.
+    @Test(arguments: [[], [RunEvent.steering(nodes: ["b", "c"])]])
+    func `marks are set before the first cordon, and each is gone before its node's`(past: [RunEvent]) async throws {
+        let rig = steering(past: past)
+        #expect(try await rig.process().run() == .finished)
+        let writes = await rig.control.writes
+        #expect(Set(writes.prefix(2)) == ["mark b for run-1", "mark c for run-1"])
+        let rest = "cordon a, uncordon a, unmark b, cordon b, uncordon b, unmark c, cordon c, uncordon c, release"
+        #expect(writes.dropFirst(2).joined(separator: ", ") == rest)
+        if past.isEmpty { #expect(await rig.journal.hasInOrder("event steering", "intent steer", "event steered")) }
+    }
+
+    @Test func `a halt takes all marks away`() async throws {
+        let rig = steering(shell: FakeShell(.failed))
+        #expect(try await rig.process().run().whyHalted != nil)
+        #expect(await Set(rig.control.writes.suffix(3).dropLast()) == ["unmark b", "unmark c"])
+    }
+
+    @Test func `a node that cannot be marked is told, and the run goes on`() async throws {
+        let rig = steering(unmarkable: ["b"])
+        #expect(try await rig.process().run() == .finished)
+        let trouble = "b could not be marked: patch nodes is forbidden"
+        #expect(await rig.journal.events.contains(.steered(nodes: ["b", "c"], trouble: trouble)))
+    }
+}

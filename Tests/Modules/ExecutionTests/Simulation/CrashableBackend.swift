@@ -1,0 +1,325 @@
+import BackendAPI
+import ClusterModel
+import Config
+import Execution
+import Rollout
+import Simulation
+import Support
+import Synchronization
+import TestSupport
+
+/// A process's death: whatever it calls from then on never happens.
+struct SimulatedCrash: Error {}
+
+/// The simulated cluster and its machines as one process sees them, until that process dies.
+///
+/// Every call has three instants at which the process may be killed: before its effect, and after it but before the
+/// answer arrives; the journal's calls are the boundaries between events. Once dead, nothing it calls happens.
+final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunStateStore {
+    /// What there is, and how many instants of death there were: both outlive the process.
+    final class SharedSimulationState: Sendable {
+        let state: Mutex<SimulatedWorld>
+        let instants = Mutex(0)
+
+        init(_ state: SimulatedWorld) { self.state = Mutex(state) }
+    }
+
+    static let firstMachine = "a"
+
+    let shared: SharedSimulationState
+    let time: any WallClock
+    /// Where this process runs: its disk and its way to the cluster are those of that machine.
+    let machine: String
+    /// The instant at which this process dies; nil for never.
+    private let death: Int?
+    private let serviceTime: Duration
+    private let isDead = Mutex(false)
+    private let watchers = Mutex<[AsyncThrowingStream<ClusterWatchEvent, any Error>.Continuation]>([])
+    /// As which it has taken the lease, and whether somebody else had it since: like the real clients, it writes nothing then.
+    private let hold = Mutex<(holder: String, isLost: Bool)?>(nil)
+    private let isBlind = Mutex(false)
+
+    init(_ voyage: RunSimulation, dyingAt death: Int? = nil, on machine: String = firstMachine) {
+        (shared, time, serviceTime) = (voyage.shared, voyage.stage, voyage.serviceTime)
+        (self.machine, self.death) = (machine, death)
+    }
+
+    private func instant() throws {
+        if isDead.withLock({ $0 }) { throw SimulatedCrash() }
+        let count = shared.instants.withLock { count in
+            count += 1
+            return count
+        }
+        if count == death {
+            isDead.withLock { $0 = true }
+            throw SimulatedCrash()
+        }
+    }
+
+    /// Does something out there, with an instant of death on either side of it.
+    private func act<Value>(
+        showing: Bool = false,
+        _ body: (inout SimulatedWorld) throws -> sending Value
+    ) throws -> Value {
+        try instant()
+        let value = try shared.state.withLock { state in
+            let value = try body(&state)
+            state.watch()
+            return value
+        }
+        try instant()
+        if showing { show() }
+        return value
+    }
+
+    /// Asks the cluster for something, by the way that this machine has to it.
+    private func ask<Value>(
+        showing: Bool = false,
+        for patience: Duration = persistence,
+        _ body: (inout SimulatedWorld) throws -> sending Value
+    ) async throws -> Value {
+        try await standStill()
+        let isAnswered = try await reachCluster(for: patience)
+        let value = try act(showing: showing, body)
+        if !isAnswered { throw ClusterAPIError.unreachable("no answer in time") }
+        return value
+    }
+
+    /// Whoever has lost the lease writes no more.
+    private func write<Value>(_ body: (inout SimulatedWorld) throws -> sending Value) async throws -> Value {
+        try await ask(showing: true) { state in
+            if let hold = hold.withLock({ $0 }), hold.isLost || state.lease?.holder != hold.holder {
+                self.hold.withLock { $0?.isLost = true }
+                throw ClusterAPIError.refused("the cluster was taken over: this run stopped at once")
+            }
+            return try body(&state)
+        }
+    }
+
+    /// Tells whoever follows the cluster what is new there, as far as this machine can see it.
+    private func show() {
+        let isSilent = shared.state.withLock { $0.links[machine]?.isSilent(at: time.now) == true }
+        let wasBlind = isBlind.withLock { blind in
+            defer { blind = isSilent }
+            return blind
+        }
+        if isSilent {
+            if !wasBlind { tell([.interrupted(reason: "no route to the API")]) }
+            return
+        }
+        let news = shared.state.withLock { $0.takeNews(for: machine) }
+        tell(wasBlind ? [.snapshot(shared.state.withLock(\.fleet.picture))] : news.map { .change($0) })
+    }
+
+    private func tell(_ observations: [ClusterWatchEvent]) {
+        for watcher in watchers.withLock({ $0 }) { for observation in observations { watcher.yield(observation) } }
+    }
+
+    /// - Returns: when the next thing happens by itself.
+    func pass(to instant: Instant) -> Instant? {
+        let next = shared.state.withLock { $0.pass(to: instant) }
+        show()
+        return next
+    }
+
+    // MARK: Cluster
+
+    func snapshot() async throws -> Cluster { shared.state.withLock { $0.fleet.picture } }
+
+    func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
+        let (stream, continuation) = AsyncThrowingStream<ClusterWatchEvent, any Error>.makeStream()
+        watchers.withLock { $0.append(continuation) }
+        let cluster = shared.state.withLock { state in
+            _ = state.takeNews(for: machine)
+            return state.fleet.picture
+        }
+        isBlind.withLock { $0 = false }
+        continuation.yield(.snapshot(cluster))
+        return stream
+    }
+
+    func cordon(node: String, owner: String) async throws -> CordonOutcome {
+        try await write { $0.fleet.cordon(node: node, owner: owner) }
+    }
+
+    func uncordon(node: String, owner: String) async throws -> UncordonOutcome {
+        try await write { $0.fleet.uncordon(node: node, owner: owner) }
+    }
+
+    func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
+        try await write { $0.evict(uid) }
+    }
+
+    func delete(pod: PodID, uid: String) async throws -> EvictionOutcome { try await evict(pod: pod, uid: uid) }
+
+    func mark(node: String, owner: String) async throws { try await write { _ = $0.marks.insert(node) } }
+
+    func unmark(node: String) async throws { try await write { _ = $0.marks.remove(node) } }
+
+    func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
+        if hold.withLock({ $0?.holder == holder && $0?.isLost == true }) {
+            return .heldBy("somebody else", renewed: nil)
+        }
+        return try await ask { state in
+            if state.faults.serverAway?.contains(state.now) == true {
+                throw ClusterAPIError.unreachable("connection refused")
+            }
+            if hold.withLock({ $0?.holder == holder }), state.lease?.holder != holder {
+                self.hold.withLock { $0?.isLost = true }
+                return .heldBy(state.lease?.holder ?? "", renewed: nil)
+            }
+            if let lease = state.lease, lease.holder != holder, state.now.since(lease.renewed) < lease.duration {
+                return .heldBy(lease.holder, renewed: lease.renewed)
+            }
+            if state.lease?.holder != holder { state.leaseTaken = max(state.now, state.leaseTaken + .milliseconds(1)) }
+            state.lease = (holder, state.now, duration)
+            self.hold.withLock { $0 = (holder, false) }
+            return .held
+        }
+    }
+
+    func leaseTaken() async throws -> Instant? { try await ask { $0.leaseTaken } }
+
+    func releaseLease(holder: String) async throws {
+        hold.withLock { if $0?.holder == holder { $0 = nil } }
+        try await ask { state in
+            if state.lease?.holder == holder { state.lease = nil }
+        }
+    }
+
+    var place: String { "the simulated cluster" }
+
+    func storedCampaign() async throws -> StoredRunState? {
+        _ = try await reachCluster(for: Self.patience)
+        return shared.state.withLock { $0.stored }
+    }
+
+    func storeCampaign(_ text: String, replacing version: String?) async throws -> String? {
+        let fails = shared.state.withLock { state in
+            guard state.faults.copyFails?.contains(time.now) == true else { return false }
+            state.failedCopies.append(time.now)
+            return true
+        }
+        if fails {
+            // As long as the client repeats it.
+            try await time.sleep(until: time.now + Self.patience)
+            throw ClusterAPIError.unreachable("failed calling webhook")
+        }
+        return try await ask(for: Self.patience) { state in
+            guard state.stored?.version == version else { return nil }
+            state.writes += 1
+            let next = "\(state.writes)"
+            state.stored = StoredRunState(text: text, version: next)
+            if state.writes == state.unansweredWrite { throw ClusterAPIError.unreachable("no answer in time") }
+            return next
+        }
+    }
+
+    // MARK: Machines
+
+    func reach(_ node: NodeSSHTarget) async throws {}
+
+    func ask(needed script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
+        let isIdle = try act { $0.idle.contains(node.node) }
+        return StepReport(name: "needed", outcome: isIdle ? .alreadyDone : .done)
+    }
+
+    func perform(
+        _ step: PlaybookStep,
+        on target: NodeSSHTarget,
+        variables: [String: String],
+        rebootTimeout: Duration,
+        rebootedFrom: String?,
+        pass: StepGuard
+    ) async throws -> StepReport {
+        let node = target.node
+        if !step.reboot { try await begin(step, on: node, pass) }
+        let boot = try act { state in
+            if state.random.chance(state.faults.connectionFails) {
+                throw ClusterAPIError.unreachable("connection reset")
+            }
+            state.beginService(of: node)
+            return state.hosts[node]?.boot ?? 0
+        }
+        if step.name.hasPrefix("undo of ") {
+            try act { $0.hosts[node]?.done[String(step.name.dropFirst(8))] = nil }
+            return StepReport(name: step.name, outcome: .done)
+        }
+        if step.reboot { return try await reboot(step, node, boot, rebootedFrom, pass) }
+        // The check: what is there already is not done again.
+        let isThere = try act { $0.hosts[node]?.done[step.name] != nil }
+        if isThere { return StepReport(name: step.name, outcome: .alreadyDone) }
+        let slow = shared.state.withLock { $0.faults.slow[node] }
+        try await time.sleep(until: time.now + (slow ?? serviceTime))
+        let fails = try act { state in
+            if state.random.chance(state.faults.stepFails) { return true }
+            state.hosts[node]?.done[step.name, default: 0] += 1
+            return false
+        }
+        return StepReport(name: step.name, outcome: fails ? .failed : .done, failure: fails ? "exit status 1" : nil)
+    }
+
+    /// The process may stand still between the run's answers and the script.
+    private func begin(_ step: PlaybookStep, on node: String, _ pass: StepGuard) async throws {
+        var slow = pass
+        slow.admit = {
+            try await pass.admit()
+            try await self.standStill()
+        }
+        try await slow.enter(at: time)
+        let holder = hold.withLock { $0?.holder }
+        try act { state in
+            try state.show(pass.ticket, to: node)
+            state.judge(step, on: node, by: holder)
+        }
+    }
+
+    /// Without a check: the boot id alone tells whether it has happened.
+    private func reboot(
+        _ step: PlaybookStep,
+        _ node: String,
+        _ boot: Int,
+        _ rebootedFrom: String?,
+        _ pass: StepGuard
+    ) async throws -> StepReport {
+        if rebootedFrom == nil || rebootedFrom == "\(boot)" {
+            try await begin(step, on: node, pass)
+            if rebootedFrom == nil { try await pass.rebooting("\(boot)") }
+            try act(showing: true) { state in
+                state.hosts[node]?.boot += 1
+                state.hosts[node]?.done[step.name, default: 0] += 1
+                guard let number = state.fleet.ground.node(node) else { return }
+                state.fleet.die(number)
+                if state.random.chance(state.faults.neverReady) { return }
+                state.plan(.found(node: number), after: .seconds(20 + state.random.below(41)))
+            }
+        }
+        try await time.sleep(until: time.now + .seconds(15))
+        return StepReport(name: step.name, outcome: .done)
+    }
+
+    // MARK: Journal
+
+    func begin(_ run: RunRecord) async throws { try act { _ in } }
+
+    func intend(_ effect: RunEffect, run: String, at instant: Instant) async throws {
+        try act { $0.disks[machine, default: []].append(JournalLine(at: instant, intent: effect)) }
+    }
+
+    func record(_ event: RunEvent, run: String, at instant: Instant) async throws {
+        try act { $0.disks[machine, default: []].append(JournalLine(at: instant, event: event)) }
+    }
+
+    func observe(_ samples: [RunHealthSample], run: String) async throws {}
+    func runs() async throws -> [RunRecord] { [] }
+    func samples(of run: String) async throws -> [RunHealthSample] { [] }
+    func term(of run: String) async throws -> String? { shared.state.withLock(\.term) }
+
+    func events(of run: String) async throws -> [RecordedEvent] {
+        shared.state.withLock { state in
+            state.disks[machine, default: []].compactMap { line in
+                line.event.map { RecordedEvent(at: line.at, event: $0) }
+            }
+        }
+    }
+}

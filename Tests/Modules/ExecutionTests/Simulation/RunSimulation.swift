@@ -1,0 +1,196 @@
+import BackendAPI
+import ClusterModel
+import Config
+import Execution
+import Rollout
+import Simulation
+import Synchronization
+import Testing
+
+/// A campaign on a simulated cluster, carried out by as many processes as it takes.
+struct RunSimulation {
+    static let start = SimulatedCluster.start
+
+    let shared: CrashableBackend.SharedSimulationState
+    let stage = VirtualTimeExecutor(at: start)
+    let waves: [[String]]
+    var steps = [PlaybookStep(name: "patch", run: "patch"), PlaybookStep(name: "reboot", reboot: true)]
+    /// Done on every machine before any node leaves service.
+    var preparations: [PlaybookStep] = [] {
+        didSet {
+            outline.prepares = Set(outline.steps.keys)
+            change { $0.preparations = Set(preparations.map(\.name)) }
+        }
+    }
+    var outline: RunSpec
+    /// Nodes that somebody else has cordoned before.
+    let foreign: Set<String>
+    var gates: (any GateChecker)?
+    var quorum: (any QuorumChecker)?
+    var gateSettings: [GateSettings] = []
+    /// The campaign's state is kept in the cluster too.
+    var isKept = false
+    var judge: any WaveValidator = AlwaysAcceptValidator()
+    /// How long the first step takes on a machine.
+    var serviceTime: Duration = .seconds(3)
+
+    /// - Parameter requests: what each pod asks for.
+    init(seed: UInt64, workers: Int, apps: Int, waveSize: Int = 1, asking requests: Resources = Resources(pods: 1)) {
+        let remains = SimulatedWorld(seed: seed, workers: workers, apps: apps, asking: requests)
+        foreign = Set(remains.nodes.values.filter(\.unschedulable).map(\.name))
+        let planned = Array(remains.nodes.keys.sorted().prefix(workers))
+        waves = stride(from: 0, to: workers, by: waveSize).map { Array(planned[$0...].prefix(waveSize)) }
+        shared = CrashableBackend.SharedSimulationState(remains)
+        outline = RunSpec(waves, steps: ["patch", "reboot"])
+        outline.steers = true
+    }
+
+    /// From and to so many seconds after the start.
+    static func seconds(_ range: ClosedRange<Int>) -> ClosedRange<Instant> {
+        (start + .seconds(range.lowerBound))...(start + .seconds(range.upperBound))
+    }
+
+    /// Both steps can be taken back.
+    mutating func allowUndo() {
+        steps[0].undo = "take it back"
+        outline.undoable = outline.steps.mapValues { _ in [0, 1] }
+    }
+
+    /// Maintenance windows in these minutes of each day, for services of so many seconds.
+    mutating func open(daily minutes: Range<Int>..., in zone: TimeZoneTable = .utc, forServicesOf seconds: Int) {
+        let windows = minutes.map {
+            MaintenanceWindow(days: Set(0...6), start: $0.lowerBound, end: $0.upperBound, zone: zone)
+        }
+        outline.windows = WindowSchedule(windows)
+        outline.expected = ExpectedDurations(service: .seconds(seconds), round: .seconds(60))
+    }
+
+    /// One process's life.
+    ///
+    /// - Parameter meddling: what somebody does to the world whenever time passes.
+    /// - Returns: nil where the process died.
+    func live(
+        dyingAt death: Int? = nil,
+        aborts: Bool = false,
+        holder: String = "a",
+        takesOver: Bool = false,
+        report: @escaping @Sendable (RunUpdate) -> Void = { _ in },
+        meddling: (inout SimulatedWorld, Instant) -> Void = { _, _ in }
+    ) throws -> RunConclusion? {
+        let ports = CrashableBackend(self, dyingAt: death)
+        let run = process(ports, aborts: aborts, holder: holder, takesOver: takesOver, report: report)
+        let result = stage.play({ try await run.run() }) { now in
+            change { meddling(&$0, now) }
+            return ports.pass(to: now)
+        }
+        let outcome = try #require(result, "the run hangs: nothing is left to wait for")
+        do { return try outcome.get() } catch is SimulatedCrash { return nil }
+    }
+
+    /// A process that dies at this instant.
+    @discardableResult func die(
+        at death: Int,
+        sourceLocation: SourceLocation = #_sourceLocation
+    ) throws -> RunSimulation {
+        try #require(try live(dyingAt: death) == nil, "no death at \(death)", sourceLocation: sourceLocation)
+        return self
+    }
+
+    /// A process that brings the campaign to its end, keeps all that the journal held, and leaves all done once.
+    @discardableResult func finish(
+        _ comment: Comment = "at the end",
+        holder: String = "a",
+        takesOver: Bool = false,
+        sourceLocation: SourceLocation = #_sourceLocation
+    ) throws -> RunSimulation {
+        let acknowledged = events
+        #expect(try live(holder: holder, takesOver: takesOver) == .finished, comment, sourceLocation: sourceLocation)
+        #expect(events.starts(with: acknowledged), comment, sourceLocation: sourceLocation)
+        expectDoneOnce(comment, sourceLocation: sourceLocation)
+        return self
+    }
+
+    func process(
+        _ ports: CrashableBackend,
+        aborts: Bool = false,
+        holder: String,
+        takesOver: Bool = false,
+        report: @escaping @Sendable (RunUpdate) -> Void = { _ in }
+    ) -> RunExecutor {
+        let hand = RunSession(
+            who: "ops@a",
+            process: 1,
+            release: "1",
+            plan: "",
+            steps: PlaybookStepNamesForNodes.lists(of: outline.steps)
+        )
+        let setup = RunSetup(
+            run: .first,
+            outline: outline,
+            jobs: outline.nodeJobs(steps, after: preparations),
+            hand: hand,
+            abortsRun: aborts,
+            holder: holder,
+            takesOver: takesOver,
+            gates: gateSettings
+        )
+        return RunExecutor(
+            setup,
+            control: ports,
+            shell: ports,
+            journal: ports,
+            time: stage,
+            judge: judge,
+            store: isKept ? ports : nil,
+            gates: gates,
+            quorum: quorum,
+            report: report
+        )
+    }
+
+    /// What lies in the cluster becomes a machine's journal; false where nothing lies there.
+    func fetchJournal(to machine: String = CrashableBackend.firstMachine) throws -> Bool {
+        guard let story = try kept?.story else { return false }
+        change { $0.disks[machine] = story.map { JournalLine(at: $0.at, event: $0.event) } }
+        return true
+    }
+
+    /// Somebody sets the machine's clock.
+    func setClock(by duration: Duration) {
+        stage.jump(by: duration)
+        change { $0.clockError += duration }
+    }
+
+    func change(_ body: (inout SimulatedWorld) -> Void) { shared.state.withLock { body(&$0) } }
+
+    var state: SimulatedWorld { shared.state.withLock { $0 } }
+    var instants: Int { shared.instants.withLock { $0 } }
+    var events: [RunEvent] { state.journal.compactMap(\.event) }
+    /// Why waves were held back.
+    var holds: [String] { events.compactMap(\.whyHeld) }
+    var cordoned: Set<String> { Set(state.nodes.values.filter(\.unschedulable).map(\.name)) }
+    /// The run's copy in the cluster.
+    var kept: SharedRunState? { get throws { try state.stored.map { try SharedRunState(text: $0.text) } } }
+
+    func moments(of isMeant: (RunEvent) -> Bool) -> [Instant] {
+        state.journal.filter { $0.event.map(isMeant) == true }.map(\.at)
+    }
+
+    /// Every node serviced exactly once, nothing of ours left behind, nothing of others' touched, no budget broken.
+    func expectDoneOnce(_ comment: Comment, sourceLocation: SourceLocation = #_sourceLocation) {
+        let state = state
+        for name in waves.joined() {
+            let done = state.hosts[name]?.done ?? [:]
+            let once = Dictionary(uniqueKeysWithValues: (preparations + steps).map { ($0.name, 1) })
+            #expect(done == once, "\(comment): \(name)", sourceLocation: sourceLocation)
+            #expect(state.hosts[name]?.boot == 2, "\(comment): \(name)", sourceLocation: sourceLocation)
+        }
+        #expect(cordoned == foreign, comment, sourceLocation: sourceLocation)
+        #expect(foreign.allSatisfy { state.nodes[$0]?.cordonOwner == nil }, comment, sourceLocation: sourceLocation)
+        #expect(state.marks.isEmpty, comment, sourceLocation: sourceLocation)
+        #expect(Set(state.evictions).count == state.evictions.count, comment, sourceLocation: sourceLocation)
+        #expect(state.broken.isEmpty, "\(comment): \(state.broken.first ?? "")", sourceLocation: sourceLocation)
+        #expect(state.lease == nil, comment, sourceLocation: sourceLocation)
+        #expect(state.breaches.isEmpty, "\(comment): \(state.breaches.first ?? "")", sourceLocation: sourceLocation)
+    }
+}

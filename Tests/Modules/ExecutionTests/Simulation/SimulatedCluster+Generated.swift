@@ -1,0 +1,77 @@
+import ClusterModel
+import Simulation
+import TestSupport
+
+extension SimulatedCluster {
+    /// Some workers and four nodes more, on the last of which a colleague is at work.
+    ///
+    /// The scheduler keeps pods of one app apart and cares for nothing else: no campaign is to depend on a wise one. Whole
+    /// seconds let much happen at the same moment.
+    static func made(
+        workers: Int,
+        apps: Int,
+        asking requests: Resources,
+        using random: inout SplitMix
+    ) -> SimulatedCluster {
+        let ground = SimulationInput(Cluster(size: workers + 4, apps: apps, asking: requests, using: &random))
+        func number(_ least: Int, _ most: Int) -> Double { Double(least + random.below(most - least + 1)) }
+        let (nodes, visits) = (ground.cluster.nodes.count, 0..<SimulationScenario.visits)
+        let times = SimulationScenario(
+            service: Array(repeating: 0, count: nodes),
+            earlier: [],
+            grace: ground.pods.map { _ in visits.map { _ in number(1, 5) } },
+            readiness: ground.pods.map { _ in visits.map { _ in number(4, 12) } },
+            ties: (0..<SimulationScenario.turns * nodes).map { _ in number(0, 10_000) },
+            shuffled: []
+        )
+        return SimulatedCluster(ground, times)
+    }
+}
+
+extension Cluster {
+    fileprivate init(size: Int, apps count: Int, asking requests: Resources, using random: inout SplitMix) {
+        var nodes = (1...size).map { number in
+            let name = "n\(String(number + 1000).dropFirst())"
+            let (labels, room) = (["kubernetes.io/hostname": name], Resources(cpu: 1_000_000, pods: 500))
+            return Node(name: name, labels: labels, allocatable: room, kubeletVersion: Version("v1.35.0"))
+        }
+        let apps = (0..<count).map { GeneratedDeployment(number: $0) }
+        var pods: [Pod] = []
+        for app in apps {
+            var free = nodes.map(\.name)
+            for _ in 0..<app.replicas {
+                let node = free.remove(at: random.below(free.count))
+                pods.append(app.pod(pods.count + 1, on: node, asking: requests))
+            }
+        }
+        nodes[size - 1].unschedulable = true
+        let workloads = apps.map { Workload(id: $0.id, replicas: $0.replicas) }
+        self.init(nodes: nodes, pods: pods, workloads: workloads, budgets: apps.compactMap(\.budget))
+    }
+}
+
+private struct GeneratedDeployment {
+    let number: Int
+
+    var name: String { "app-\(number)" }
+    var id: WorkloadID { WorkloadID(kind: "Deployment", namespace: "shop", name: name) }
+    var replicas: Int { 2 + number % 3 }
+    private var selector: LabelSelector { LabelSelector(matchLabels: ["app": name]) }
+
+    /// Every second app has one.
+    var budget: DisruptionBudget? {
+        if number % 2 == 1 { return nil }
+        let id = BudgetID(namespace: "shop", name: name)
+        return DisruptionBudget(id: id, selector: selector, rule: .maxUnavailable(.count(1)))
+    }
+
+    /// No two of them may share a node.
+    func pod(_ number: Int, on node: String, asking requests: Resources) -> Pod {
+        var pod = Pod.only(of: name, on: node)
+        (pod.id.name, pod.uid) = ("\(name)-\(number)", "\(name)-\(number)")
+        (pod.labels, pod.requests) = (["app": name], requests)
+        let apart = PodAffinityTerm(selector: selector, namespaces: ["shop"], topologyKey: "kubernetes.io/hostname")
+        pod.podAntiAffinity = [apart]
+        return pod
+    }
+}

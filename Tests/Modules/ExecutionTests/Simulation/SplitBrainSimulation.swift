@@ -1,0 +1,148 @@
+import ClusterModel
+import Config
+import Execution
+import Rollout
+import Simulation
+import Synchronization
+import TestSupport
+
+/// One campaign, two machines that both live, and colleagues and faults that interfere: all from one seed.
+///
+/// Machine a begins. Somebody may take the run over on machine b while a still lives: cut off from the cluster's API but not
+/// from the nodes, standing still, or in good health.
+final class SplitBrainSimulation: Sendable {
+    let voyage: RunSimulation
+    private let script: EventSchedule
+    /// Why processes have ended early.
+    let errors = Mutex<[String]>([])
+    private let cast = Mutex<[CrashableBackend]>([])
+
+    /// What happens when, counted from the beginning.
+    private struct EventSchedule: Sendable {
+        /// When b takes the run over; nil for never.
+        var takeover: Duration?
+        /// Each Ctrl-C on machine a.
+        var interrupts: [Duration] = []
+        /// How long it takes until somebody goes on with a run that has ended too early.
+        var pause: Duration
+    }
+
+    init(seed: UInt64) {
+        var random = SplitMix(seed: seed &* 7919)
+        var voyage = RunSimulation(seed: seed, workers: 5, apps: 3)
+        voyage.isKept = true
+        voyage.steps = ["patch", "settle"].map { PlaybookStep(name: $0, run: $0) }
+        voyage.steps.insert(PlaybookStep(name: "reboot", reboot: true), at: 1)
+        voyage.outline.steps = voyage.outline.steps.mapValues { _ in ["patch", "reboot", "settle"] }
+        voyage.outline.deadlines = RunTimeouts(drain: .seconds(600), nodeReady: .seconds(300), recover: .seconds(900))
+        voyage.serviceTime = .seconds(5 + random.below(15))
+        let members = Set(voyage.waves.prefix(3).joined())
+        voyage.quorum = FakeEtcdQuorum(names: members, shared: voyage.shared)
+        func moment() -> Duration { .seconds(random.below(240)) }
+        var script = EventSchedule(pause: .seconds(60 + random.below(600)))
+        voyage.change { state in
+            state.members = members
+            state.faults.nodesFail = true
+            let begin = moment()
+            let length = Duration.seconds(30 + random.below(300))
+            switch random.below(4) {
+            case 0:
+                state.links["a"] = ConnectionFaults(
+                    silence: (RunSimulation.start + begin)...(RunSimulation.start + begin + length)
+                )
+            case 1:
+                state.links["a"] = ConnectionFaults(
+                    pause: (RunSimulation.start + begin)...(RunSimulation.start + begin + length)
+                )
+            case 2: state.links["a"] = ConnectionFaults(refusals: random.below(2), lostAnswers: random.below(2))
+            default: break
+            }
+            if random.chance(60) { script.takeover = begin + .seconds(random.below(90)) }
+            if random.chance(30) { script.interrupts = [begin + .seconds(random.below(20))] }
+            if random.chance(30) { script.interrupts += script.interrupts.map { $0 + .seconds(random.below(10)) } }
+            for _ in 0..<random.below(3) {
+                let cordonsAfter = random.chance(50) ? Duration.seconds(5 + random.below(30)) : nil
+                state.plan(.openedByColleague(cordonsAfter: cordonsAfter), after: moment())
+            }
+            for _ in 0..<random.below(3) { state.plan(.memberLost(.seconds(30 + random.below(200))), after: moment()) }
+        }
+        (self.voyage, self.script) = (voyage, script)
+    }
+
+    /// - Returns: how the campaign ended; nil where it hangs.
+    func play() -> RunConclusion? {
+        let result = voyage.stage.play({ try await self.campaign() }) { now in
+            cast.withLock(\.self).compactMap { $0.pass(to: now) }.min()
+        }
+        return (try? result?.get()) ?? nil
+    }
+
+    private func campaign() async throws -> RunConclusion? {
+        let first = try await withThrowingTaskGroup(of: RunConclusion?.self) { group in
+            group.addTask { await self.live(on: "a", interrupts: self.script.interrupts) }
+            if let takeover = script.takeover {
+                group.addTask {
+                    try await self.voyage.stage.sleep(until: RunSimulation.start + takeover)
+                    return await self.takeOver(on: "b")
+                }
+            }
+            var ends: [RunConclusion?] = []
+            for try await end in group { ends.append(end) }
+            return ends.first { $0 == .finished } ?? ends.last ?? nil
+        }
+        var conclusion = first
+        for number in 0..<12 where conclusion != .finished {
+            try await voyage.stage.sleep(until: voyage.stage.now + script.pause)
+            voyage.change { $0.releaseCordons(but: voyage.foreign) }
+            // Whoever comes next takes the run over on a new machine, or goes on where it was last.
+            let last = (try? voyage.kept)?.holder ?? "a"
+            conclusion = number % 3 == 2 ? await takeOver(on: "c\(number)") : await live(on: last)
+        }
+        return conclusion
+    }
+
+    private func takeOver(on machine: String) async -> RunConclusion? {
+        guard (try? voyage.fetchJournal(to: machine)) == true else { return nil }
+        return await live(on: machine, takesOver: true)
+    }
+
+    /// - Returns: nil where the process ended by an error.
+    private func live(on machine: String, takesOver: Bool = false, interrupts: [Duration] = []) async -> RunConclusion?
+    {
+        let ports = CrashableBackend(voyage, on: machine)
+        cast.withLock { $0.append(ports) }
+        let run = voyage.process(ports, holder: machine, takesOver: takesOver)
+        return await withTaskGroup(of: RunConclusion?.self) { group in
+            group.addTask {
+                do { return try await run.run() } catch {
+                    self.errors.withLock { $0.append("\(machine): \(error)") }
+                    return nil
+                }
+            }
+            group.addTask { [stage = voyage.stage] in
+                for (number, moment) in interrupts.enumerated() {
+                    guard (try? await stage.sleep(until: RunSimulation.start + moment)) != nil else { return nil }
+                    if number == 0 { run.interrupt() } else { run.hurry() }
+                }
+                try? await stage.sleep(until: RunSimulation.start + .seconds(86_400 * 30))
+                return nil
+            }
+            defer { group.cancelAll() }
+            return await group.next() ?? nil
+        }
+    }
+}
+
+/// Asks the members on their machines, as a run does over SSH: whether the API answers is of no matter.
+private struct FakeEtcdQuorum: QuorumChecker {
+    let names: Set<String>
+    let shared: CrashableBackend.SharedSimulationState
+
+    func obstacle(toLeaving nodes: [String], in cluster: Cluster) async throws -> String? {
+        if names.isDisjoint(with: nodes) { return nil }
+        let down = shared.state.withLock { state in
+            names.subtracting(nodes).filter { state.nodes[$0]?.ready != true }.sorted()
+        }
+        return down.first.map { "etcd does not answer on \($0)" }
+    }
+}

@@ -1,0 +1,170 @@
+import BackendAPI
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import Kubernetes
+
+/// Several ways to one cluster, and ways that lead through another machine.
+struct APIFailoverTests {
+    /// A way through a machine that can break.
+    private final class FakeTunnelRoute: APIRoute, APIConnection {
+        let config: Kubeconfig
+        let address: APIAddress?
+        let name = "gate"
+        let state = Mutex((opened: 0, isBroken: false, isClosed: false))
+        private let failure: String?
+        private let refusal: ClusterAPIError?
+
+        init(_ config: Kubeconfig, address: APIAddress? = nil, failure: String? = nil, refusal: ClusterAPIError? = nil)
+        {
+            (self.config, self.address, self.failure, self.refusal) = (config, address, failure, refusal)
+        }
+
+        func open() async throws -> any APIConnection {
+            state.withLock { ($0.opened, $0.isBroken) = ($0.opened + 1, false) }
+            if let refusal { throw refusal }
+            return self
+        }
+
+        func isOpen() async -> Bool { state.withLock { !$0.isBroken } }
+        func takeFailure() -> String? { failure }
+        func close() async { state.withLock { $0.isClosed = true } }
+    }
+
+    private static let lease = "GET /apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel"
+
+    /// Connects, uses the client and closes it.
+    ///
+    /// - Returns: why ways were passed over.
+    @discardableResult
+    private func use(
+        _ routes: [any APIRoute],
+        _ body: (KubernetesClient) async throws -> Void = { _ in }
+    ) async throws
+        -> [String]
+    {
+        let notes = Mutex<[String]>([])
+        let client = try await connect(routes) { line in notes.withLock { $0.append(line) } }
+        try await body(client)
+        try await client.shutdown()
+        return notes.withLock { $0 }
+    }
+
+    private func connect(
+        _ ways: [any APIRoute],
+        note: @escaping @Sendable (String) -> Void
+    ) async throws -> KubernetesClient {
+        try await .connect(by: ways, userAgent: "test", time: AutoAdvancingClock(), jitter: { 1 }, passedOver: note)
+    }
+
+    private func deserted() throws -> Kubeconfig {
+        Kubeconfig(context: "c", server: "http://\(try desertedAddress())", skipsVerification: false)
+    }
+
+    @Test func `where the first endpoint is down the second is asked, and that is told once`() async throws {
+        let absent = try deserted().server
+        try await StubAPIServer.serve { api in
+            let notes = try await use(api.kubeconfig.routes(to: [absent, api.kubeconfig.server]))
+            #expect(notes.map { $0.hasPrefix("\(absent): connection refused") } == [true])
+            #expect(api.requests.count == 2)
+        }
+    }
+
+    @Test func `where no endpoint answers, one line tells of each, and nobody waits`() async throws {
+        let (one, two) = (try deserted(), try deserted())
+        let error = try await #require(throws: ClusterAPIError.self) {
+            try await use(one.routes(to: [one.server, two.server]))
+        }
+        #expect(error.kind == "unreachable" && error.description.contains("\(one.server): connection refused"))
+        #expect(error.description.contains("; and \(two.server): connection refused"))
+    }
+
+    @Test func `a server that goes away is left for another one, and what was asked is asked there`() async throws {
+        // No connection outlives its answer, so that the server is gone once it does not listen any more.
+        let brief = try StubAPIServer.greeting().mapValues { answers in
+            answers.map { StubResponse(headers: $0.headers + [("Connection", "close")], body: $0.body) }
+        }
+        try await StubAPIServer.serve { staying in
+            let client = try await StubAPIServer.serve(brief) { leaving in
+                try await connect(leaving.kubeconfig.routes() + staying.kubeconfig.routes()) { _ in }
+            }
+            #expect(staying.requests.isEmpty)
+            for _ in 0..<2 { _ = try await client.lock() }
+            try await client.shutdown()
+            #expect(staying.requests(Self.lease).count == 2)
+        }
+    }
+
+    @Test func `a server that is not well itself is left for another one with the next try`() async throws {
+        let failing = #"{"kind":"Status","reason":"ServiceUnavailable","message":"etcd","code":503}"#
+        try await StubAPIServer.serve([Self.lease: [.json(failing, status: 503)]]) { sick in
+            try await StubAPIServer.serve { well in
+                try await use(sick.kubeconfig.routes() + well.kubeconfig.routes()) { _ = try await $0.lock() }
+                #expect(sick.requests(Self.lease).count == 1 && well.requests(Self.lease).count == 1)
+            }
+        }
+    }
+
+    @Test func `a way that broke is opened anew`() async throws {
+        try await StubAPIServer.serve { api in
+            let gate = FakeTunnelRoute(api.kubeconfig)
+            try await use([gate]) { client in
+                gate.state.withLock { $0.isBroken = true }
+                // The connection that stood is lost with the way.
+                await client.transport.doubt(try await client.transport.link())
+                _ = try await client.lock()
+            }
+            let end = gate.state.withLock { $0 }
+            #expect(end.opened == 2 && end.isClosed)
+        }
+    }
+
+    @Test func `what the way knows of a failure is what is told`() async throws {
+        let gate = FakeTunnelRoute(try deserted(), failure: "the node makes no connection")
+        await #expect(throws: ClusterAPIError.unreachable("gate: the node makes no connection")) {
+            try await use([gate])
+        }
+    }
+
+    @Test func `a way that cannot be opened is passed over, and alone its reason is the error`() async throws {
+        try await StubAPIServer.serve { api in
+            let gate = FakeTunnelRoute(api.kubeconfig, refusal: .refused("gate: login refused"))
+            await #expect(throws: ClusterAPIError.refused("gate: login refused")) { try await use([gate]) }
+            let notes = try await use([gate] + api.kubeconfig.routes())
+            #expect(notes == ["gate: login refused"])
+        }
+    }
+
+    /// The server in the kubeconfig (nil for the address that is dialled), its tls-server-name, whether the certificate
+    /// is for api.internal or for 127.0.0.1, and the name that it lacks.
+    private static let names: [(String?, String?, Bool, String?)] = [
+        ("127.0.0.1", nil, false, nil), ("10.9.8.7", nil, false, "10.9.8.7"), (nil, nil, false, "127.0.0.2"),
+        ("api.internal", nil, true, nil), ("other.internal", nil, true, "other.internal"),
+        ("10.9.8.7", "api.internal", true, nil),
+    ]
+
+    @Test(arguments: names)
+    func `a server that is dialled elsewhere is the one that the certificate must name`(
+        host: String?,
+        serverName: String?,
+        isNamed: Bool,
+        lacks: String?
+    ) async throws {
+        try await StubAPIServer.serve(through: isNamed ? .named : .good, on: "127.0.0.2") { api, port in
+            var config = api.kubeconfig
+            config.server = host.map { "https://\($0):6443" } ?? "https://127.0.0.2:\(port)"
+            (config.serverName, config.authority) = (
+                serverName, .init(pem: TestCertificates.authority, source: "ca.crt")
+            )
+            do {
+                try await use([
+                    FakeTunnelRoute(config, address: host.map { _ in APIAddress(host: "127.0.0.2", port: port) })
+                ])
+                #expect(lacks == nil)
+            } catch ClusterAPIError.refused(let line) {
+                #expect(lacks.map { line.contains("not made out to \($0)") } == true, "\(line)")
+            }
+        }
+    }
+}

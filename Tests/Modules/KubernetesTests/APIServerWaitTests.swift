@@ -1,0 +1,113 @@
+import BackendAPI
+import ClusterModel
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import Kubernetes
+
+/// A command that continues a run, while the API server is down or starting.
+final class APIServerWaitTests: Sendable {
+    private static let get = "GET /api/v1/nodes/n1"
+    private static let node = StubResponse.json(object("n1"))
+
+    private let time = AutoAdvancingClock()
+    private let notes = Mutex<[String]>([])
+
+    private var waited: Double { time.waits.reduce(.zero, +).seconds }
+
+    private func wait() -> APIServerWait {
+        APIServerWait(run: "run-1", steps: ["cp-1": "upgrade"], time: time) { note in
+            self.notes.withLock { $0.append(note) }
+        }
+    }
+
+    private func connect<Value>(
+        _ config: Kubeconfig,
+        _ wait: APIServerWait? = nil,
+        _ body: (KubernetesClient) async throws -> Value
+    ) async throws -> Value {
+        let client = try await KubernetesClient.connect(
+            by: config.routes(),
+            userAgent: "test",
+            time: time,
+            serverWait: wait ?? self.wait(),
+            jitter: { 1 }
+        )
+        let result: Result<Value, any Error>
+        do { result = .success(try await body(client)) } catch { result = .failure(error) }
+        try await client.shutdown()
+        return try result.get()
+    }
+
+    /// The address of a server that has stopped.
+    private func closed() async throws -> Kubeconfig { try await StubAPIServer.serve { $0.kubeconfig } }
+
+    @Test(arguments: [StubResponse.away, .timeout, .forbidden, .badToken])
+    func `the first request waits for a server that starts, and names the step`(answer: StubResponse) async throws {
+        let script: StubResponses = [
+            "GET /version": Array(repeating: answer, count: 20) + [.version("v1.34.3")], "GET /readyz": [answer],
+        ]
+        try await StubAPIServer.serve(script) { api in try await connect(api.kubeconfig) { _ in } }
+        let told = notes.withLock { $0 }
+        #expect(waited == 40 && told.count == 1)
+        #expect(told.allSatisfy { $0.contains("step \u{201C}upgrade\u{201D} on cp-1 may still be running") })
+        #expect(!told.contains { $0.contains("bind a role") })
+    }
+
+    @Test func `a later request waits longer than its own timeout`() async throws {
+        let script: StubResponses = [
+            Self.get: Array(repeating: .away, count: 150) + [Self.node], "GET /readyz": [.away],
+        ]
+        let node = try await StubAPIServer.serve(script) { api in
+            try await connect(api.kubeconfig) { try await $0.readNode("n1") }
+        }
+        #expect(node?.name == "n1" && waited >= 300)
+    }
+
+    @Test func `a right that a ready server refuses is told at once`() async throws {
+        let script: StubResponses = [Self.get: [.away, .forbidden], "GET /readyz": [.away, .json("ok")]]
+        let error = await #expect(throws: ClusterAPIError.self) {
+            try await StubAPIServer.serve(script) { api in
+                try await connect(api.kubeconfig) { try await $0.readNode("n1") }
+            }
+        }
+        #expect(error?.description.contains("bind a role") == true && waited == 2)
+    }
+
+    @Test func `a request that a ready server fails has its usual timeout`() async throws {
+        await #expect(throws: ClusterAPIError.self) {
+            try await StubAPIServer.serve([Self.get: [.timeout], "GET /readyz": [.json("ok")]]) { api in
+                try await connect(api.kubeconfig) { try await $0.readNode("n1") }
+            }
+        }
+        #expect(waited <= 180 && notes.withLock { $0.isEmpty })
+    }
+
+    @Test func `refused connections are tried for an hour, with a line each minute`() async throws {
+        let config = try await closed()
+        let error = await #expect(throws: ClusterAPIError.self) { try await connect(config) { _ in } }
+        #expect(error?.description.hasPrefix("gave up after 1 h of waiting for the API server; step") == true)
+        #expect(error?.description.contains("connection refused") == true)
+        #expect(waited == 3600 && notes.withLock { $0.count } == 60)
+    }
+
+    @Test func `a signal ends the wait`() async throws {
+        let (config, wait) = (try await closed(), wait())
+        wait.interrupt()
+        let error = await #expect(throws: ClusterAPIError.self) { try await connect(config, wait) { _ in } }
+        #expect(error?.description.hasPrefix("interrupted while waiting") == true && wait.wasInterrupted && waited == 0)
+    }
+
+    @Test func `the wait ends when the cluster is followed`() async throws {
+        let wait = wait()
+        try await StubAPIServer.serve { api in
+            try await connect(api.kubeconfig, wait) { client in
+                _ = try await client.snapshot()
+                #expect(wait.isActive)
+                for try await _ in client.observe() { break }
+            }
+        }
+        #expect(!wait.isActive)
+    }
+}

@@ -1,0 +1,73 @@
+import BackendAPI
+import ClusterModel
+import TestSupport
+import Testing
+
+@testable import Kubernetes
+
+/// Refusals that pass, and those that last.
+struct AuthorizationRetryTests {
+    private static let get = "GET /api/v1/nodes/n1"
+    private static let node = StubResponse.json(object("n1"))
+
+    @Test(arguments: [401, 403]) func `what was allowed before is asked for until it is again`(code: Int) async throws {
+        let refusals = [StubResponse](repeating: code == 401 ? .badToken : .forbidden, count: 5)
+        let call = try await StubAPIServer.call([Self.get: [Self.node] + refusals + [Self.node]]) {
+            try await [$0.readNode("n1")?.name, $0.readNode("n1")?.name]
+        }
+        #expect(try call.value == ["n1", "n1"])
+        #expect(call.waits.count == 5)
+    }
+
+    @Test(arguments: [(401, "get a new token or client certificate"), (403, "bind a role that allows it")])
+    func `a refusal that lasts for a minute is the last word`(code: Int, fix: String) async throws {
+        let time = AutoAdvancingClock()
+        let script: StubResponses = [Self.get: [Self.node, code == 401 ? .badToken : .forbidden]]
+        try await StubAPIServer.withClient(script, time: time) { client, api in
+            _ = try await client.readNode("n1")
+            let error = await #expect(throws: ClusterAPIError.self) { try await client.readNode("n1") }
+            #expect(error?.kind == "refused" && error?.description.contains(fix) == true)
+            #expect((60...70).contains(time.waits.reduce(.zero, +).seconds))
+            let asked = api.requests(Self.get).count
+            await #expect(throws: ClusterAPIError.self) { try await client.readNode("n1") }
+            #expect(api.requests(Self.get).count == asked + 1, "nobody waits for it again")
+        }
+    }
+
+    @Test func `what was never allowed is refused at once, unless the server has just been away`() async throws {
+        let never = try await StubAPIServer.call([Self.get: [.forbidden, Self.node]]) { try await $0.readNode("n1") }
+        #expect(never.failure.hasPrefix("refused") && never.waits.isEmpty)
+        let back = try await StubAPIServer.call([Self.get: [.away, .forbidden, Self.node]]) {
+            try await $0.readNode("n1")
+        }
+        #expect(try back.value?.name == "n1")
+    }
+
+    @Test(arguments: [StubResponse.forbidden, .badToken])
+    func `a server that is starting gives no advice about roles or tokens`(refusal: StubResponse) async throws {
+        try await StubAPIServer.withClient(["GET /readyz": [.json("ok"), refusal]]) { client, _ in
+            #expect(try await client.isReady())
+            let error = try #require(await #expect(throws: ClusterAPIError.self) { try await client.isReady() })
+            #expect(error.kind == "unreachable" && error.description.contains("the API server may be starting"))
+            #expect(!error.description.contains("bind a role") && !error.description.contains("new token"))
+        }
+    }
+
+    @Test func `the first use of a right waits too, while the server refuses what it allowed before`() async throws {
+        let script: StubResponses = ["GET /readyz": [.json("ok"), .forbidden], Self.get: [.forbidden, Self.node]]
+        let call = try await StubAPIServer.call(script) { client in
+            for _ in 0..<2 { _ = try? await client.isReady() }
+            return try await client.readNode("n1")
+        }
+        #expect(try call.value?.name == "n1")
+    }
+
+    @Test func `a refusal of the object itself is no matter of rights`() async throws {
+        let quota = #"{"kind":"Status","reason":"Forbidden","message":"exceeded quota: pods=1","code":403}"#
+        let call = try await StubAPIServer.call([Self.get: [Self.node, .json(quota, status: 403)]]) { client in
+            for _ in 0..<2 { _ = try await client.readNode("n1") }
+        }
+        #expect(!call.failure.isEmpty && call.waits.isEmpty)
+        #expect(call.api.requests(Self.get).count == 2)
+    }
+}

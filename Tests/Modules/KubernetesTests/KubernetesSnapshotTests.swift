@@ -1,0 +1,217 @@
+import BackendAPI
+import ClusterModel
+import Foundation
+import TestSupport
+import Testing
+
+@testable import Kubernetes
+
+/// What a snapshot holds, and what it must never hold.
+struct KubernetesSnapshotTests {
+    private static let files = [
+        Project.file("Tests/Modules/KubernetesTests/Snapshots/three-nodes.json").path,
+        Project.file("Benchmarks/Data/thirty-nodes.json").path,
+    ]
+    private let folder = ScratchFolder()
+
+    private func text(_ snapshot: any PortableSnapshot) throws -> String {
+        String(decoding: try snapshot.file().withUnsafeBytes { try Gzip.unpackFile($0) }, as: UTF8.self)
+    }
+
+    @Test(arguments: TestThoroughness.cases(1, among: files))
+    func `a snapshot tells everything of a cluster but which run of a machine it was`(file: String) throws {
+        let whole = try SnapshotReader.read(paths: [file])
+        let taken = try SnapshotReader.take(from: [file])
+        let path = try folder.write("taken.json.gz", taken.file())
+        let again = try SnapshotReader.read(paths: [path])
+        #expect(again.nodes.map(\.plain) == whole.nodes.map(\.plain))
+        #expect(again.pods.map(\.plain) == whole.pods.map(\.plain))
+        #expect(again.withPods([]).rest == whole.withPods([]).rest)
+        #expect(try taken.file().count < Data(contentsOf: URL(fileURLWithPath: file)).count / 8)
+        #expect(try SnapshotReader.take(from: [path]).file() == taken.file())
+    }
+
+    @Test(arguments: files)
+    func `no name, address, image, UID or value of a label is in an anonymous snapshot`(file: String) throws {
+        let taken = try SnapshotReader.take(from: [file])
+        let (anonymous, names) = try taken.anonymous()
+        // Which add-ons a cluster has is no secret, and an upgrade asks for them by the names that everybody knows.
+        let addOns = taken.cluster.evidence.addOns.map(\.name)
+        let text = try text(anonymous).replacing("{\"name\":\"kube-proxy\"", with: "{\"name\":\"\"")
+        #expect(Set(addOns).isSubset(of: ["kube-proxy"]))
+        var written = IdentifyingWordCollector()
+        written.read(try JSONSerialization.jsonObject(with: Data(text.utf8)))
+        var original = IdentifyingWordCollector()
+        original.read(try JSONSerialization.jsonObject(with: Data(contentsOf: URL(fileURLWithPath: file))))
+        #expect(original.words.count > 50)
+        let left = original.words.intersection(written.words).subtracting(WellKnownNames.words)
+            .subtracting(["linux", "amd64", "arm64"])
+            // Of `kube-controller-manager`.
+            .subtracting(["manager"])
+            // What replaces a name may be a part of something else that is left out.
+            .subtracting(names.map(\.alias)).filter { Int($0) == nil }
+        #expect(left.isEmpty, "\(left.sorted())")
+        for name in names where name.name.contains(where: { "-./".contains($0) }) {
+            #expect(!text.contains("\"\(name.name)\""), "\(name.name)")
+        }
+        // Only nodes keep their UIDs, and in an anonymous snapshot not even they.
+        let (uids, plain) = (taken.cluster.nodes.map(\.uid), try self.text(taken))
+        #expect(!uids.isEmpty && uids.allSatisfy { plain.contains("\"uid\":\"\($0)\"") })
+        #expect(plain.components(separatedBy: "\"uid\"").count == uids.count + 1)
+        #expect(!text.contains("\"uid\"") && !uids.contains { text.contains($0) })
+    }
+
+    @Test(arguments: [
+        (#""labels":{"team":"a"}"#, #""replicas":1"#, true),
+        (#""labels":{}"#, #""paused":true"#, false),
+        (#""labels":{}"#, #""strategy":{"rollingUpdate":{"maxUnavailable":1}}"#, false),
+        (#""annotations":{"argocd.argoproj.io/tracking-id":"falcon"}"#, #""replicas":1"#, false),
+        (#""labels":{"argocd.argoproj.io/instance":"falcon"}"#, #""replicas":1"#, false),
+        (#""labels":{"kustomize.toolkit.fluxcd.io/name":"falcon"}"#, #""replicas":1"#, false),
+        (#""labels":{"helm.toolkit.fluxcd.io/name":"falcon"}"#, #""replicas":1"#, false),
+    ])
+    func `a snapshot keeps what forbids a start-first move`(metadata: String, spec: String, startsFirst: Bool) throws {
+        let podSpec = #""nodeName":"n1","containers":[{"name":"c","image":"i"}]"#
+        let items = [
+            #"{"kind":"Node","metadata":{"name":"n1"}}"#,
+            object("solo", kind: "Deployment", metadata, spec: spec),
+            object("solo-5d4f", kind: "ReplicaSet", owner("Deployment", "solo"), spec: #""replicas":1"#),
+            object("solo-5d4f-x", kind: "Pod", owner("ReplicaSet", "solo-5d4f"), spec: podSpec),
+        ]
+        let original = try folder.write("0.json", #"{"kind":"List","items":[\#(items.joined(separator: ","))]}"#)
+        let taken = try SnapshotReader.take(from: [original])
+        let anonymous = try text(taken.anonymous().snapshot)
+        #expect(!anonymous.contains("falcon"))
+        for path in try [original, folder.write("1.json", text(taken)), folder.write("2.json", anonymous)] {
+            let cluster = try SnapshotReader.read(paths: [path], startsFirst: true)
+            #expect(cluster.pods.map(\.startsFirst) == [startsFirst], "\(path)")
+        }
+    }
+
+    @Test func `nothing is kept that no rule reads`() throws {
+        let manifest = #"{\"apiVersion\":\"policy/v1beta1\",\"kind\":\"PodDisruptionBudget\",\"password\":\"hidden1\"}"#
+        let text = """
+            {"kind":"List","items":[
+            {"apiVersion":"v1","kind":"Secret","metadata":{"name":"hidden2"},"data":{"k":"hidden3"}},
+            {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"hidden4"},"data":{"k":"hidden5"}},
+            {"apiVersion":"v1","kind":"Node","metadata":{"name":"n1","annotations":{"note":"hidden6"}}},
+            {"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"a"},"spec":{"nodeName":"n1",
+            "novel":{"x":"hidden7"},"containers":[{"name":"c","image":"hidden8","env":[{"name":"A","value":"hidden9"}],
+            "command":["hidden10"]}],"volumes":[{"name":"v","secret":{"secretName":"hidden11"}}]}},
+            {"apiVersion":"policy/v1","kind":"PodDisruptionBudget","metadata":{"name":"b","namespace":"a",
+            "annotations":{"kubectl.kubernetes.io/last-applied-configuration":"\(manifest)"}},"spec":{"minAvailable":1}}
+            ]}
+            """
+        let written = try self.text(SnapshotReader.take(from: [folder.write("0.json", text)]))
+        #expect(!written.contains("hidden") && !written.contains("last-applied"), "\(written)")
+        // That there is an unknown field matters, and that somebody uses an old API.
+        let again = try folder.snapshot(written)
+        #expect(again.pods.first?.caveats == [.unknownField("novel")])
+        #expect(again.evidence.writtenAPIs[APIVersion("policy/v1beta1", "PodDisruptionBudget")] != nil)
+    }
+
+    @Test(arguments: [
+        ("// cards of Falcon\ndevice.driver == 'gpu' // for Falcon", "\ndevice.driver == '"),
+        (#"x == 'it\'s Falcon' && y == 'Falcon'"#, #"\'"#), (#"x.matches(r'\') && y == 'Falcon'"#, "x.matches(r'"),
+        (#"x == """a "Falcon" """ && y == 'Falcon'"#, " && y == '"), ("x == 'Falcon", "x == '"),
+        ("x >= quantity('40Gi') && y == '//Falcon'", "x >= quantity('40Gi') && y == '//"),
+    ])
+    func `nothing that people say in an expression is in an anonymous snapshot`(text: String, kept: String) {
+        let aliases = NameAnonymizer()
+        _ = aliases.expression(text)
+        aliases.settle()
+        let alias = aliases.expression(text)
+        #expect(!alias.contains("Falcon") && alias.contains(kept), "\(alias)")
+    }
+
+    @Test func `what could not be listed and which APIs are in use is kept too`() throws {
+        var collector = ObjectCollector(keepsObjects: true)
+        collector.notes = [.notPermitted(kind: "csinodes"), .notServed(kind: "leases")]
+        collector.evidence.deprecatedAPIs = [
+            DeprecatedAPI(name: "policy/v1beta1 poddisruptionbudgets", removedIn: "1.25")
+        ]
+        collector.evidence.unreadParts = [.configuration: "https://hidden.example: 503"]
+        collector.evidence.addOns = [RunningAddOn(name: "Cilium", release: nil, shippedBy: "rke2")]
+        collector.kinds = ["Node", "Pod"]
+        let taken = KubernetesSnapshot(collector)
+        var again = ObjectCollector()
+        let file = try taken.file(serverVersion: Version(major: 1, minor: 31, patch: 2))
+        try file.withUnsafeBytes { try SnapshotReader.read($0, "taken", into: &again) }
+        #expect(again.notes == collector.notes)
+        #expect(again.evidence == collector.evidence)
+        let anonymous = try text(taken.anonymous().snapshot)
+        #expect(anonymous.contains("\"unread\":{\"configuration\":") && !anonymous.contains("hidden"))
+        #expect(again.kinds == collector.kinds)
+        #expect(again.server?.release == Version(major: 1, minor: 31, patch: 2))
+    }
+}
+
+/// Words that people or machines have chosen: names, addresses, images and the values of labels.
+private struct IdentifyingWordCollector {
+    private(set) var words: Set<String> = []
+
+    private static let fields: Set<String> = [
+        "name", "namespace", "nodeName", "claimName", "address", "image", "volumeName", "storageClassName", "ip",
+        "podIP", "hostIP", "value",
+    ]
+    private static let maps: Set<String> = ["labels", "matchLabels", "nodeSelector", "selector"]
+
+    mutating func read(_ json: Any) {
+        for item in json as? [Any] ?? [] { read(item) }
+        for (key, value) in json as? [String: Any] ?? [:] {
+            if let text = value as? String, Self.fields.contains(key) { add(text) }
+            if Self.maps.contains(key) { (value as? [String: Any])?.values.forEach { add($0 as? String ?? "") } }
+            read(value)
+        }
+    }
+
+    private mutating func add(_ text: String) {
+        if WellKnownNames.contain(text) { return }
+        words.formUnion(text.split { !$0.isLetter && !$0.isNumber }.map(String.init))
+    }
+}
+
+extension Node {
+    fileprivate var plain: Node {
+        var node = self
+        (node.resourceVersion, node.bootID, node.machineID) = ("", "", "")
+        return node
+    }
+}
+
+extension Pod {
+    fileprivate var plain: Pod {
+        var pod = self
+        pod.uid = ""
+        pod.owner?.uid = ""
+        if case .other(let next) = successor { pod.successor = .other(next.plain) }
+        return pod
+    }
+}
+
+extension Cluster {
+    /// All but nodes, pods, and versions of the API that will never be removed.
+    fileprivate var rest: Cluster {
+        var cluster = Cluster(
+            nodes: [],
+            workloads: Array(workloads.values),
+            budgets: budgets,
+            volumes: Array(volumes.values),
+            volumeLimits: volumeLimits,
+            devices: devices,
+            namespaces: namespaces,
+            leaders: leaders,
+            missingKinds: missingKinds,
+            notes: notes,
+            serverVersion: serverVersion
+        )
+        cluster.storageKeys = storageKeys
+        cluster.storageRoom = storageRoom
+        cluster.lastReport = lastReport
+        cluster.apiHosts = apiHosts
+        cluster.webhooks = webhooks
+        cluster.quotas = quotas
+        cluster.partners = partners
+        return cluster
+    }
+}

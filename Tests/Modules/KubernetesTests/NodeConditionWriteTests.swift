@@ -1,0 +1,83 @@
+import BackendAPI
+import ClusterModel
+import Foundation
+import NIOHTTP1
+import Testing
+
+@testable import Kubernetes
+
+/// What a node says of its own maintenance, in the words of Kubernetes 1.37.
+struct NodeConditionWriteTests {
+    private static let get = "GET /api/v1/nodes/n1"
+    private static let patch = "PATCH /api/v1/nodes/n1/status"
+    private static let ready = condition("Ready", "KubeletReady")
+    private static let ours = condition("DrainInProgress", "EvenkeelDrainStarted", "its pods leave")
+
+    private static func condition(_ type: String, _ reason: String, _ text: String = "") -> String {
+        #"{"type":"\#(type)","status":"True","reason":"\#(reason)","message":"\#(text)"}"#
+    }
+
+    /// What is written for a node with these conditions, by their types; nil where nothing is.
+    private func write(
+        _ signs: [MaintenanceCondition],
+        over conditions: [String]
+    ) async throws -> [String: [String: String]]? {
+        let node = """
+            {"kind":"Node","metadata":{"name":"n1","resourceVersion":"7"},\
+            "status":{"conditions":[\(conditions.joined(separator: ","))]}}
+            """
+        return try await StubAPIServer.withClient([Self.get: [.json(node)], Self.patch: [.json("{}")]]) { client, api in
+            try await client.show(signs, on: "n1")
+            guard let request = api.requests(Self.patch).first else { return nil }
+            #expect(request.headers["content-type"] == ["application/strategic-merge-patch+json"])
+            struct Patch: Decodable {
+                struct Status: Decodable { var conditions: [[String: String]] }
+                struct Metadata: Decodable { var resourceVersion: String }
+                var metadata: Metadata
+                var status: Status
+            }
+            let patch = try JSONDecoder().decode(Patch.self, from: Data(request.body.utf8))
+            #expect(patch.metadata.resourceVersion == "7")
+            return Dictionary(uniqueKeysWithValues: patch.status.conditions.map { ($0["type"] ?? "", $0) })
+        }
+    }
+
+    @Test func `a sign becomes a condition, and those that no longer hold are taken away`() async throws {
+        let written = try await write([MaintenanceCondition(.drained, "empty")], over: [Self.ready, Self.ours])
+        #expect(written?.keys.sorted() == ["DrainInProgress", "Drained"])
+        #expect(written?["DrainInProgress"]?["$patch"] == "delete")
+        let drained = try #require(written?["Drained"])
+        #expect(["status", "reason", "message"].map { drained[$0] } == ["True", "EvenkeelDrainCompleted", "empty"])
+        #expect(drained["lastTransitionTime"] != nil)
+    }
+
+    @Test func `another text does not change since when a condition holds`() async throws {
+        let written = try await write([MaintenanceCondition(.draining, "waits for shop/web-1")], over: [Self.ours])
+        #expect(written?["DrainInProgress"]?["message"] == "waits for shop/web-1")
+        #expect(written?["DrainInProgress"]?["lastTransitionTime"] == nil)
+    }
+
+    @Test func `what a node shows already, or somebody else has written, stays`() async throws {
+        #expect(try await write([MaintenanceCondition(.draining, "its pods leave")], over: [Self.ours]) == nil)
+        #expect(try await write([], over: [Self.ready]) == nil)
+        let theirs = Self.condition("MaintenancePlanned", "AdminRequested", "new disks")
+        #expect(try await write([], over: [theirs]) == nil)
+        #expect(try await write([MaintenanceCondition(.planned, "tonight")], over: [theirs]) == nil)
+    }
+
+    @Test(arguments: [("v1.36.2", false), ("v1.37.0", true), ("v1.38.1+k3s1", true)])
+    func `servers from 1.37 on have a place for it`(version: String, hasSigns: Bool) async throws {
+        let call = try await StubAPIServer.call(["GET /version": [.version(version)]]) { try await $0.hasSigns() }
+        #expect(try call.value == hasSigns)
+    }
+
+    @Test func `signs of ours are no work of somebody else`() throws {
+        func node(_ condition: String) throws -> Node {
+            try readNode(#"{"metadata":{"name":"n1"},"status":{"conditions":[\#(condition)]}}"#)
+        }
+        let own = try node(Self.ours)
+        #expect(own.foreignWork == nil && own.showsMaintenance)
+        let theirs = try node(Self.condition("DrainInProgress", "KubectlDrainStarted"))
+        #expect(theirs.foreignWork != nil && !theirs.showsMaintenance)
+    }
+}

@@ -1,0 +1,52 @@
+import ClusterModel
+import Foundation
+import TestSupport
+import Testing
+
+@testable import Kubernetes
+
+/// What a snapshot does not say is neither "nothing" nor bad news.
+struct SnapshotCompletenessTests {
+    private static let gaps = Project.file("Tests/Modules/KubernetesTests/Snapshots/gaps")
+    private let folder = ScratchFolder()
+
+    private static func read(_ name: String) throws -> Cluster {
+        try SnapshotReader.read(paths: [gaps.appendingPathComponent(name).path])
+    }
+
+    @Test(arguments: [("whole.json", false), ("part.json", true), ("dump.txt", true), ("page.json", true)])
+    func `a snapshot of some namespaces does not pass for the whole cluster`(name: String, isPart: Bool) throws {
+        #expect(try Self.read(name).missingKinds.contains(.pods) == isPart)
+    }
+
+    @Test(arguments: ["nodes-without-status.json", "pods-without-status.json"])
+    func `what has no status is taken to be well, and that is said`(name: String) throws {
+        let cluster = try Self.read(name)
+        let unready = cluster.nodes.count { !$0.ready } + cluster.pods.count { $0.node != nil && !$0.ready }
+        #expect(unready == 0)
+        #expect(cluster.notes.contains { "\($0)".contains("does not say whether") }, "\(cluster.notes)")
+    }
+
+    @Test(arguments: [
+        "Cluster info dumped to standard output", "kim@desk:~$ ", "```",
+        "Error from server (Forbidden): poddisruptionbudgets.policy is forbidden: User \"kim\" cannot list them",
+    ])
+    func `what a terminal has shown behind the objects is no part of them`(line: String) throws {
+        let text = try String(contentsOf: Self.gaps.appendingPathComponent("whole.json"), encoding: .utf8)
+        let cluster = try folder.snapshot(text + "\n" + line + "\n")
+        #expect(try cluster.pods == Self.read("whole.json").pods)
+        #expect(cluster.notes.contains(.notPermitted(kind: "poddisruptionbudgets")) == line.contains("Forbidden"))
+    }
+
+    @Test func `a stream without an end and without objects is given up at once`() throws {
+        let pipe = Pipe()
+        let process = Process()
+        process.executableURL = URL(filePath: "/usr/bin/yes")
+        process.standardOutput = pipe
+        try process.run()
+        defer { process.terminate() }
+        #expect(throws: SnapshotError.notObjects(file: "standard input")) {
+            try SnapshotReader.read(paths: ["-"], standardInput: pipe.fileHandleForReading)
+        }
+    }
+}

@@ -1,0 +1,95 @@
+import Foundation
+import NIOHTTP1
+import Synchronization
+import TestSupport
+
+@testable import Kubernetes
+
+/// Answers by method and path, the last of each for ever.
+typealias StubResponses = [String: [StubResponse]]
+
+/// An API server on loopback that answers by a script.
+struct StubAPIServer: Sendable {
+    struct ReceivedRequest: Sendable {
+        /// `WATCH` for a watch.
+        var method: String
+        var path: String
+        var query: String
+        var headers: HTTPHeaders
+        var body: String
+
+        fileprivate init(_ asked: TestWebServer.ReceivedRequest) {
+            let parts = asked.path.split(separator: "?", maxSplits: 1).map(String.init)
+            query = parts.count > 1 ? parts[1] : ""
+            method = query.contains("watch=1") ? "WATCH" : asked.method
+            (path, headers, body) = (parts[0], asked.headers, asked.body)
+        }
+
+        var key: String { "\(method) \(path)" }
+    }
+
+    private let web: TestWebServer
+
+    var port: Int { web.port }
+    var requests: [ReceivedRequest] { web.asked.map { ReceivedRequest($0) } }
+
+    func requests(_ key: String) -> [ReceivedRequest] { requests.filter { $0.key == key } }
+
+    /// Serves while `body` runs; where the script says nothing, as ``greeting()`` does.
+    static func serve<Value>(
+        _ script: StubResponses = [:],
+        _ body: (StubAPIServer) async throws -> Value
+    ) async throws -> Value {
+        let script = Mutex(try greeting().merging(script) { _, own in own })
+        return try await TestWebServer.serve { asked in
+            let key = ReceivedRequest(asked).key
+            let answer = script.withLock { script in
+                let first = script[key]?.first
+                if script[key, default: []].count > 1 { script[key]?.removeFirst() }
+                return first
+            }
+            let unknown = "{\"kind\":\"Status\",\"reason\":\"NotFound\",\"message\":\"\(key)\",\"code\":404}"
+            return (answer ?? .json(unknown, status: 404)).steps
+        } _: { web in
+            try await body(StubAPIServer(web: web))
+        }
+    }
+
+    /// A greeting server behind TLS; `body` is told the port at which that is spoken.
+    static func serve<Value>(
+        through front: TLSProxy,
+        on host: String = "127.0.0.1",
+        _ body: (StubAPIServer, Int) async throws -> Value
+    ) async throws -> Value {
+        try await serve { api in try await front.serve(to: api.port, on: host) { try await body(api, $0) } }
+    }
+
+    /// A plain server with a client that has connected.
+    static func withClient<Value>(
+        _ script: StubResponses,
+        time: AutoAdvancingClock = AutoAdvancingClock(),
+        rate: RequestRateLimit = .standard,
+        _ body: (KubernetesClient, StubAPIServer) async throws -> Value
+    ) async throws -> Value {
+        try await serve(script) { api in
+            try await api.kubeconfig.withClient(time: time, rate: rate) { try await body($0, api) }
+        }
+    }
+
+    var kubeconfig: Kubeconfig {
+        Kubeconfig(context: "stub", server: "http://127.0.0.1:\(port)", skipsVerification: false, token: "secret")
+    }
+
+    /// What a server that serves `policy/v1` says of itself, and empty lists.
+    static func greeting() throws -> StubResponses {
+        var script: StubResponses = [
+            "GET /version": [try .recorded("version")],
+            "GET /apis/policy": [.json("{\"kind\":\"APIGroup\",\"versions\":[{\"groupVersion\":\"policy/v1\"}]}")],
+        ]
+        for kind in WatchedKind.all(policyVersion: "policy/v1") {
+            script["GET \(kind.path)"] = [.list(kind.type.kind)]
+            script["WATCH \(kind.path)"] = [.openWatch]
+        }
+        return script
+    }
+}

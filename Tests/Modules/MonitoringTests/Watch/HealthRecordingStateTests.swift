@@ -1,0 +1,181 @@
+import Availability
+import ClusterModel
+import FoundationEssentials
+import Storage
+import TestSupport
+import Testing
+
+@testable import Monitoring
+
+struct HealthRecordingStateTests {
+    /// A watcher that is killed, loses the API, or whose clock leaps, at random: what it then knows is what was true
+    /// while it vouched, second by second.
+    @Test(arguments: 0..<UInt64(TestThoroughness.cases(20, of: 60)))
+    func `random interruptions neither lose nor invent nor double a second`(seed: UInt64) async throws {
+        var scene = try FlakyWatcherSimulation(seed: seed)
+        defer { scene.remove() }
+        try await scene.play()
+        let record = try await scene.record()
+        let window = Interval(from: at(0), to: at(scene.seconds))
+        for name in FlakyWatcherSimulation.names {
+            let timeline = record.nodes[name] ?? HealthTimeline([])
+            let looked = (0..<scene.seconds).filter { scene.vouched.contains($0) }
+            #expect(timeline.observed(in: window).duration == .seconds(looked.count))
+            let down = looked.filter { !scene.truth[$0].contains(name) }
+            #expect(timeline.down(in: window).duration == .seconds(down.count), "\(name)")
+        }
+    }
+
+    @Test func `what is gone is wanted no more, and what never wanted a pod is not written`() {
+        var state = HealthRecordingState()
+        let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
+        let idle = WorkloadID(kind: "Deployment", namespace: "shop", name: "idle")
+        let agent = WorkloadID(kind: "DaemonSet", namespace: "shop", name: "agent")
+        let pods = [
+            Pod(id: PodID(namespace: "shop", name: "a"), uid: "a", workload: web),
+            Pod(id: PodID(namespace: "shop", name: "b"), uid: "b", workload: agent),
+        ]
+        let workloads = [Workload(id: web, replicas: 1), Workload(id: idle, replicas: 0), Workload(id: agent)]
+        state.look(at: Cluster(nodes: [], pods: pods, workloads: workloads), now: at(0))
+        #expect(state.take(now: at(1)).0.map(\.subject) == [.workload(web)])
+        state.apply([.podGone(PodID(namespace: "shop", name: "b"), uid: "b")], now: at(2))
+        state.apply([.workloadGone(web)], now: at(3))
+        let written = state.take(now: at(4)).0
+        #expect(written.map(\.wanted) == [0])
+        #expect(written.map(\.at) == [at(3)])
+    }
+
+    @Test func `time that a clock was ahead for stays as written, and what is seen before and after it is new`() {
+        let ahead = Interval(from: at(7200), to: at(7260))
+        let known = FlakyWatcherSimulation.names.map {
+            WatchedHealthSample(at: ahead.start, subject: .node($0), healthy: 1, wanted: 1)
+        }
+        var state = HealthRecordingState(known: known, taken: [ahead])
+        state.look(at: FlakyWatcherSimulation.cluster(["n-1", "n-2"]), now: at(0))
+        #expect(state.mayWrite(at: at(1)) == true)
+        let (seen, until) = state.take(now: at(1))
+        let first = seen.filter { if case .node = $0.subject { true } else { false } }
+        #expect(first.map(\.at) == [at(0), at(0)], "the log knows nothing of this time yet")
+        #expect(until == at(1))
+        state.span = 1
+        state.apply([.node(FlakyWatcherSimulation.node("n-1", ready: false))], now: at(7210))
+        #expect(state.mayWrite(at: at(7215)) == false)
+        #expect(state.span == nil)
+        #expect(state.mayWrite(at: at(7265)) == true)
+        let last = state.take(now: at(7265)).0.filter { if case .node = $0.subject { true } else { false } }
+        #expect(last.map(\.at) == [at(7265), at(7265)])
+        #expect(last.map(\.healthy).sorted() == [0, 1])
+    }
+
+    @Test func `nothing is forgotten in the first hour, in which a wrong clock may be set right`() {
+        var state = HealthRecordingState()
+        let answers = [0, 3599, 3600, 3601].map { state.isTimeToForget(at($0)) }
+        #expect(answers == [false, false, true, false])
+    }
+
+    @Test func `a clock that is set back never takes a second twice`() {
+        var state = HealthRecordingState()
+        state.look(at: FlakyWatcherSimulation.cluster(["n-1"]), now: at(100))
+        _ = state.take(now: at(110))
+        state.apply([.node(FlakyWatcherSimulation.node("n-1", ready: false))], now: at(50))
+        let (changed, until) = state.take(now: at(60))
+        #expect(changed.map(\.at) == [at(110)])
+        #expect(until == at(110))
+    }
+}
+
+func at(_ second: Int) -> Instant { Instant(milliseconds: 1_764_000_000_000 + Int64(second) * 1000) }
+
+/// Two nodes whose readiness changes at random, watched by a watcher that fares badly.
+struct FlakyWatcherSimulation {
+    static let names = ["n-1", "n-2"]
+    static let beat = 5
+
+    let seconds = 400
+    private(set) var truth: [Set<String>] = []
+    private(set) var vouched: Set<Int> = []
+    private var random: SplitMix
+    private var ready = Set(names)
+    private let file: ObservationDatabase
+    private let folder = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID())").path
+    private var state: HealthRecordingState?
+    private var spanStart = 0
+
+    init(seed: UInt64) throws {
+        random = SplitMix(seed: seed)
+        file = try ObservationDatabase.open(path: folder + "/observations.sqlite")
+    }
+
+    func remove() { try? FileManager.default.removeItem(atPath: folder) }
+
+    static func node(_ name: String, ready: Bool) -> Node {
+        Node(name: name, ready: ready, allocatable: Resources(pods: 10))
+    }
+
+    static func cluster(_ ready: Set<String>) -> Cluster {
+        Cluster(nodes: names.map { node($0, ready: ready.contains($0)) })
+    }
+
+    mutating func play() async throws {
+        var second = 0
+        while second < seconds {
+            if random.below(7) == 0 { flip(at: second) }
+            truth.append(ready)
+            switch (state != nil, random.below(40)) {
+            case (true, 0): state = nil  // Killed: what it had not written is lost.
+            case (true, 1): try await disconnect(at: second)
+            case (true, 2):
+                second = standStill(from: second)
+                try await write(at: second)
+            case (false, 0...6): try await start(at: second)
+            default: if state != nil, second % Self.beat == 0 { try await write(at: second) }
+            }
+            second += 1
+        }
+    }
+
+    func record() async throws -> RecordedClusterHealth {
+        try await file.record(in: Interval(from: at(0), to: at(seconds)))
+    }
+
+    private mutating func flip(at second: Int) {
+        let name = Self.names[random.below(2)]
+        if ready.remove(name) == nil { ready.insert(name) }
+        state?.apply([.node(Self.node(name, ready: ready.contains(name)))], now: at(second))
+    }
+
+    private mutating func start(at second: Int) async throws {
+        var fresh = HealthRecordingState(known: try await file.latest())
+        fresh.look(at: Self.cluster(ready), now: at(second))
+        state = fresh
+        spanStart = second
+        try await write(at: second)
+    }
+
+    private mutating func disconnect(at second: Int) async throws {
+        try await write(at: second)
+        state?.goBlind()
+        state = nil
+    }
+
+    /// The process sleeps for a minute in which the world goes on.
+    private mutating func standStill(from second: Int) -> Int {
+        let end = min(seconds - 1, second + 60)
+        for _ in second..<end { truth.append(ready) }
+        return end
+    }
+
+    private mutating func write(at second: Int) async throws {
+        guard var state else { return }
+        if state.leap(to: at(second), beat: .seconds(Self.beat)) != nil { spanStart = second }
+        let (changed, until) = state.take(now: at(second))
+        if let span = state.span {
+            try await file.extendSpan(span, with: changed, until: until)
+        } else {
+            state.span = try await file.beginSpan(changed, at: until)
+        }
+        self.state = state
+        vouched.formUnion(spanStart..<second)
+        spanStart = min(spanStart, second)
+    }
+}

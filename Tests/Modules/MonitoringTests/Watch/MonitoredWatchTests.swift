@@ -1,0 +1,131 @@
+import BackendAPI
+import ClusterModel
+import Synchronization
+import TestSupport
+import Testing
+
+struct MonitoredWatchTests {
+    private let time = ManualClock()
+
+    /// The observations in words, with the seconds that they speak of.
+    private struct WatchEventReader {
+        var observations: MonitoredWatch.Stream.Iterator
+
+        mutating func expect(_ expected: String..., sourceLocation: SourceLocation = #_sourceLocation) async throws {
+            for words in expected {
+                let seen = Self.words(try await observations.next(isolation: #isolation))
+                #expect(seen == words, sourceLocation: sourceLocation)
+            }
+        }
+
+        private static func words(_ observation: ClusterWatchEvent?) -> String {
+            switch observation {
+            case .snapshot: "snapshot"
+            case .change, .relisted: "change"
+            case .answered(let moment): "answered at \(Double(moment.milliseconds) / 1000)"
+            case .interrupted(_, let since):
+                "interrupted since \(since.map { "\(Double($0.milliseconds) / 1000)" } ?? "now")"
+            case nil: "end"
+            }
+        }
+    }
+
+    /// Follows a cluster: the first look brings `news`, each other one a snapshot and no more.
+    private func listen(
+        to news: MonitoredWatch.Stream? = nil,
+        ask: @escaping @Sendable () async throws -> Void = {}
+    ) -> WatchEventReader {
+        let first = Mutex(news)
+        let lookout = MonitoredWatch(
+            time: time,
+            observe: {
+                first.withLock { $0.take() } ?? MonitoredWatch.Stream { $0.yield(.snapshot(Cluster(nodes: []))) }
+            },
+            ask: ask
+        )
+        return WatchEventReader(observations: lookout.observe().makeAsyncIterator())
+    }
+
+    private func pass(_ seconds: Int, waiting: Int = 2) async {
+        await time.pass(.seconds(seconds), whileWaiting: waiting)
+    }
+
+    @Test func `a quiet cluster is seen up to its last answer, and then looked at anew`() async throws {
+        let isAway = Mutex(false)
+        var seen = listen { if isAway.withLock(\.self) { throw ClusterAPIError.unreachable("no answer") } }
+        try await seen.expect("snapshot")
+        for second in [5.0, 10, 15, 20, 25] {
+            await pass(5)
+            try await seen.expect("answered at \(second)")
+        }
+        isAway.withLock { $0 = true }
+        for _ in 0..<4 { await pass(5) }
+        try await seen.expect("interrupted since 25.0", "snapshot")
+    }
+
+    /// A process that has stood still for so long, and has seen nothing meanwhile.
+    private func afterStandstill(_ seconds: Int) async throws -> WatchEventReader {
+        var seen = listen()
+        try await seen.expect("snapshot")
+        await pass(seconds)
+        try await seen.expect("interrupted since 0.0", "snapshot")
+        return seen
+    }
+
+    @Test func `a process that stood still has seen nothing meanwhile`() async throws {
+        _ = try await afterStandstill(40)
+    }
+
+    /// As with the proof of a big wave on a machine with one core.
+    @Test func `a process that is busy again and again gets used to it`() async throws {
+        var seen = try await afterStandstill(20)
+        await pass(20)
+        try await seen.expect("answered at 40.0")
+    }
+
+    @Test(.timeLimit(.minutes(1)))
+    func `failed requests make a gap in the usual time, also after an earlier silence`() async throws {
+        var seen = listen { throw ClusterAPIError.unreachable("etcd is away") }
+        try await seen.expect("snapshot")
+        for _ in 0..<4 { await pass(5) }
+        try await seen.expect("interrupted since 0.0", "snapshot")
+        for _ in 0..<4 { await pass(5) }
+        try await seen.expect("interrupted since 20.0")
+    }
+
+    @Test func `who has heard well for a while notices the next silence as early as at first`() async throws {
+        var seen = try await afterStandstill(20)
+        for beat in 1...121 {
+            await pass(5)
+            try await seen.expect("answered at \(20.0 + 5 * Double(beat))")
+        }
+        await pass(20)
+        try await seen.expect("interrupted since 625.0")
+    }
+
+    @Test func `a server that answers each question late is seen all the while`() async throws {
+        let (news, tell) = MonitoredWatch.Stream.makeStream()
+        var seen = listen(to: news) { [time] in try await time.sleep(until: time.now + .seconds(12)) }
+        await pass(5)
+        await pass(5, waiting: 3)
+        tell.yield(.snapshot(Cluster(nodes: [])))
+        try await seen.expect("snapshot")
+        await pass(5, waiting: 4)
+        for second in [5.0, 10, 15, 20, 25] {
+            await pass(2, waiting: 5)
+            try await seen.expect("answered at \(second)")
+            await pass(3, waiting: 4)
+        }
+    }
+
+    /// A link that was dead for a while brings all at once what happened meanwhile.
+    @Test func `news that come after a long silence are not taken for present ones`() async throws {
+        let (news, tell) = MonitoredWatch.Stream.makeStream()
+        tell.yield(.snapshot(Cluster(nodes: [])))
+        var seen = listen(to: news)
+        try await seen.expect("snapshot")
+        time.leap(.seconds(100))
+        tell.yield(.change(.nodeGone("n-1")))
+        try await seen.expect("interrupted since 0.0", "snapshot")
+    }
+}

@@ -1,0 +1,192 @@
+// A machine to upgrade: an sshd over a copy of this system that is thrown away, so that playbooks may change anything.
+import Config
+import Execution
+import Foundation
+import Rollout
+import SSH
+import TestSupport
+import Testing
+
+@testable import NodeAccess
+
+/// Its programs are those of this system, except for the stand-ins that a test installs. Root is needed, and overlayfs.
+struct DisposableMachine: Sendable {
+    let node: SSHTestNode
+    let shell: SSHNodeShell
+    var playbook: Playbook
+    var environment: PlaybookEnvironment
+    var inputs: [String: String]
+
+    /// Whether such machines can be had here.
+    static var isPossible: Bool {
+        guard getuid() == 0 else { return false }
+        return (try? String(contentsOfFile: "/proc/filesystems", encoding: .utf8))?.contains("overlay") == true
+    }
+
+    /// - Parameter name: of the ready playbook that it performs.
+    static func run(
+        _ name: String,
+        as role: PlaybookNodeRole = .worker,
+        to version: String = "",
+        inputs: [String: String] = [:],
+        _ body: (inout DisposableMachine) async throws -> Void
+    ) async throws {
+        let path = Project.file("playbooks/\(name).yaml").path
+        let playbook = try PlaybookFile(path).playbook
+        let environment = PlaybookEnvironment(node: "node-1", role: role, targetVersion: version, runID: "run")
+        try await SSHTestNode.run(isOverlaid: true) { node in
+            node.options.rebootCommand = "echo reboot >>/var/log/calls; echo new >~/boot"
+            var machine = Self(
+                node: node,
+                shell: node.shell(),
+                playbook: playbook,
+                environment: environment,
+                inputs: inputs
+            )
+            try await machine.command(setUp)
+            try await body(&machine)
+        }
+    }
+
+    /// The files that an image of a node has; an unreachable package source would only cost time.
+    private static let setUp = """
+        mkdir -p /fail /etc/apt/off /boot /run; mv /etc/apt/sources.list.d /etc/apt/off/; mkdir /etc/apt/sources.list.d
+        rm -f /boot/vmlinuz-* /var/run/reboot-required; : >/etc/apt/sources.list; : >/var/log/calls
+        cat >/usr/local/bin/systemctl <<'STANDIN'
+        #!/bin/sh
+        if test "$1" = show; then
+            test ! -e /fail/staying || date "+MainPID=%N"
+            exit
+        fi
+        echo "systemctl $*" >>/var/log/calls
+        test ! -e "/fail/systemctl-$1" || { echo "systemctl: told to fail" >&2; exit 1; }
+        STANDIN
+        # The playbooks look at services every five seconds.
+        printf '#!/bin/sh\ntest "$1" = 5 || exec /bin/sleep "$1"\n' >/usr/local/bin/sleep
+        chmod 755 /usr/local/bin/systemctl /usr/local/bin/sleep
+        """
+
+    /// - Returns: what it wrote.
+    @discardableResult
+    func command(_ script: String) async throws -> String {
+        let result = try await shell.connection(to: node.target).execute(
+            "sh -es",
+            standardInput: script,
+            timeout: .seconds(60)
+        )
+        try #require(result.succeeded, "\(script)\n\(result.standardOutput.text)\(result.standardError.text)")
+        return result.standardOutput.text
+    }
+
+    /// Puts a shell script in the place of a program.
+    func standIn(_ script: String, for name: String, in folder: String = "/usr/local/bin") async throws {
+        try await command("install -D -m 755 /dev/stdin '\(folder)/\(name)' <<'STANDIN'\n#!/bin/sh\n\(script)\nSTANDIN")
+    }
+
+    /// A Debian package with one shell script in it, `/usr/bin/NAME`.
+    func makePackage(_ name: String, _ version: String, in folder: String, program: String = "") async throws {
+        try await standIn(program, for: name, in: "/package/usr/bin")
+        try await command(
+            """
+            mkdir -p /package/DEBIAN '\(folder)'
+            printf 'Package: \(name)\\nVersion: \(version)\\nArchitecture: all\\nMaintainer: x <x@x>\\nDescription: x\\n' \
+              >/package/DEBIAN/control
+            dpkg-deb -Znone --root-owner-group --build /package '\(folder)/\(name)_\(version)_all.deb'; rm -r /package
+            """
+        )
+    }
+
+    /// The same for dnf. A kernel's program is where a kernel is, and several of its versions can be installed.
+    func makeRPM(_ name: String, _ version: String, in folder: String, program: String = "") async throws {
+        let isKernel = name.hasPrefix("kernel")
+        let place = isKernel ? "/lib/modules/\(version)-150500.1.1.noarch/vmlinuz" : "/usr/bin/\(name)"
+        try await standIn(program, for: "program", in: "/rpm")
+        try await command(
+            """
+            cat >/rpm/spec <<SPEC
+            Name: \(name)
+            Version: \(version)
+            Release: 150500.1.1
+            Summary: x
+            License: x
+            BuildArch: noarch
+            AutoReqProv: no
+            Provides: \(isKernel ? "installonlypkg(kernel)" : "evenkeel-program")
+            %description
+            x
+            %install
+            install -D -m 755 /rpm/program %{buildroot}\(place)
+            %files
+            \(place)
+            SPEC
+            rpmbuild -bb --quiet --define "_rpmdir \(folder)" \
+              --define '_build_name_fmt %%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm' /rpm/spec
+            """
+        )
+    }
+
+    /// The calls of the stand-ins since the last time.
+    func calls() async throws -> [String] {
+        try await command("cat /var/log/calls; : >/var/log/calls").split(separator: "\n").map(String.init)
+    }
+
+    func fail(_ what: String) async throws { try await command("touch '/fail/\(what)'") }
+    func mend() async throws { try await command("rm -f /fail/*") }
+
+    /// Does its role's steps in order, up to the first that fails, as a run does.
+    func perform(_ more: [String: String] = [:]) async throws -> [StepReport] {
+        try await perform(playbook.steps(for: environment.role), more)
+    }
+
+    /// Does the same with what comes before any node leaves service.
+    func prepare(_ more: [String: String] = [:]) async throws -> [StepReport] {
+        try await perform(playbook.preparations(for: environment.role), more)
+    }
+
+    /// Asks as a run does whether there is anything to do.
+    func needs(_ more: [String: String] = [:]) async throws -> StepReport {
+        try await shell.ask(needed: playbook.needed ?? "", on: node.target, variables: variables(more))
+    }
+
+    private func variables(_ more: [String: String]) throws -> [String: String] {
+        playbook.variables(environment, inputs: try playbook.resolveInputs(given: inputs.merging(more) { $1 }))
+    }
+
+    /// Checks the machine as `plan --ssh` does.
+    func preflight(_ more: [String: String] = [:]) async throws -> PlaybookPreflightResult {
+        let job = NodePreflightJob(
+            target: node.target,
+            requires: playbook.requires,
+            needed: playbook.needed,
+            checks: playbook.preflight(for: environment.role),
+            steps: playbook.preparations(for: environment.role) + playbook.steps(for: environment.role),
+            rounds: [try variables(more)],
+            keepsUploads: false
+        )
+        return try await shell.preflight(job)
+    }
+
+    private func perform(_ steps: [PlaybookStep], _ more: [String: String]) async throws -> [StepReport] {
+        var reports: [StepReport] = []
+        for step in steps where reports.last?.outcome != .failed {
+            reports.append(try await shell.perform(step, on: node.target, variables(more)))
+        }
+        return reports
+    }
+}
+
+extension [StepReport] {
+    /// Step and outcome, for comparison; with the reason of a failure.
+    var lines: [String] { map { "\($0.name): \($0.outcome)\($0.failure.map { " (\($0))" } ?? "")" } }
+    /// Why the last step failed, with the end of its output.
+    var trouble: String? { last?.outcome == .failed ? last?.trouble : nil }
+    var failedStep: String? { last?.outcome == .failed ? last?.name : nil }
+    /// What the steps wrote after `evenkeel-notice: `.
+    var noticeLines: [String] {
+        flatMap { $0.output.split(whereSeparator: \.isNewline) }.compactMap { line in
+            line.wholeMatch(of: /evenkeel-notice: (.*)/).map { String($0.1) }
+        }
+    }
+    /// The lines of all steps that were not done now.
+    var notDone: [String] { filter { $0.outcome != .done }.lines }
+}

@@ -1,0 +1,67 @@
+import Testing
+
+@testable import NodeAccess
+
+/// Whether a control-plane node may go, by what etcd says on the others.
+struct EtcdQuorumCheckTests {
+    private func answer(
+        _ id: String,
+        leader: String = "b",
+        learner: Bool = false,
+        alarms: [EtcdStatusReport.Alarm] = []
+    ) -> EtcdQueryResult {
+        let members = ["a", "b", "c"].map {
+            EtcdStatusReport.Member(id: $0, name: "cp-\($0)", isLearner: learner && $0 == "c")
+        }
+        return .report(
+            EtcdStatusReport(
+                id: id,
+                version: "3.6.1",
+                leader: leader,
+                databaseBytes: 1,
+                usedBytes: 1,
+                members: members,
+                alarms: alarms
+            )
+        )
+    }
+
+    @Test func `a node may go while the other members follow one leader, and where there is no other`() {
+        #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": answer("b"), "cp-c": answer("c")]) == nil)
+        #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": answer("b"), "cp-c": .failed("x")]) == nil)
+        #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], [:]) == nil)
+    }
+
+    @Test
+    func
+        `a member stays while none of the others can be asked, and the reasons are named with the word that lets it go`()
+    {
+        let silent: [String: EtcdQueryResult] = ["cp-b": .failed("curl is not installed"), "cp-c": .none]
+        for own in [answer("a"), .failed("no route")] {
+            let obstacle = EtcdQuorumCheck.obstacle(toLeaving: ["cp-a": own], silent)
+            #expect(obstacle?.contains("(cp-b: curl is not installed)") == true)
+            #expect(obstacle?.contains(#"--waive "control-plane-quorum cp-a until DATE: REASON""#) == true)
+        }
+    }
+
+    @Test func `where etcd runs elsewhere, nobody has to be asked`() {
+        #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": .none, "cp-c": .none]) == nil)
+        #expect(
+            EtcdQuorumCheck.obstacle(toLeaving: ["cp-a": .none], ["cp-b": .none, "cp-c": .failed("no route")]) == nil
+        )
+    }
+
+    @Test func `a member that is down, lost, new or full keeps the next one in service`() {
+        let healthy = answer("b")
+        func obstacle(_ other: EtcdQueryResult) -> String? {
+            EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": healthy, "cp-c": other])
+        }
+        #expect(obstacle(.none) == "etcd does not answer on cp-c")
+        #expect(obstacle(.down("nothing answers")) == "etcd does not answer on cp-c: nothing answers")
+        #expect(obstacle(answer("c", leader: "")) == "etcd on cp-c knows no leader")
+        #expect(obstacle(answer("c", leader: "c")) == "etcd on cp-c follows another leader than on cp-b")
+        #expect(obstacle(answer("c", learner: true)) == "etcd's member cp-c has no vote yet")
+        let alarm = EtcdStatusReport.Alarm(member: "c", name: "NOSPACE")
+        #expect(obstacle(answer("c", alarms: [alarm])) == "etcd on cp-c has raised the alarm NOSPACE")
+    }
+}

@@ -1,0 +1,132 @@
+// The programs of a kubeadm node, as far as the ready playbooks use them.
+import Config
+
+/// Stand-ins that record their calls, and keep what the real ones keep.
+enum FakeKubeadmNode {
+    /// What `kubeadm upgrade` does in its order, by Kubernetes' cmd/kubeadm/app/cmd/upgrade: each phase leaves its version in a
+    /// file of its name. An error in a later phase rolls none of the earlier ones back.
+    static let phases = [
+        "apply": [
+            "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubeadm-config", "kubelet-config",
+            "bootstrap-token", "coredns", "kube-proxy", "post-upgrade",
+        ],
+        "node": [
+            "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubeconfig", "kubelet-config",
+            "coredns", "kube-proxy", "post-upgrade",
+        ],
+    ]
+
+    static func kubeadm(_ version: String) -> String {
+        let list = { (command: String) in (phases[command] ?? []).joined(separator: " ") }
+        return """
+            if test "$1" = version; then echo "v\(version)"; exit 0; fi
+            if test "$1 $2 $3 $4" = "config images list --config"; then
+                version=$(sed -n 's/^kubernetesVersion: //p' "$5") mirror=$(sed -n 's/^imageRepository: //p' "$5")
+                for name in kube-apiserver kube-proxy; do echo "$mirror/$name:$version"; done
+                echo "$(sed -n 's/^  imageRepository: //p' "$5")/coredns:v1.12.0"
+                exit 0
+            fi
+            if test "$1 $2 $3 $4" = "config images pull --config"; then
+                echo "kubeadm pulls $(sed -n 's/^kubernetesVersion: //p; s/.*criSocket: "\\(.*\\)".*/\\1/p' "$5" | xargs)" \\
+                    >>/var/log/calls
+                test ! -e /fail/pull
+                exit
+            fi
+            if test "$1" = certs; then cat /var/lib/certificates; exit 0; fi
+            case $* in *--dry-run)
+                test "$1" = init || mktemp -d /etc/kubernetes/tmp/kubeadm-upgrade-dryrunXXXXXX
+                test ! -e /fail/dry-run || { cat /fail/dry-run >&2; exit 1; }
+                exit 0 ;;
+            esac
+            echo "kubeadm $*" >>/var/log/calls
+            test ! -e "/fail/kubeadm-$2" || { echo "kubeadm: told to fail" >&2; exit 1; }
+            manifest=/etc/kubernetes/manifests/kube-apiserver.yaml
+            case $2 in apply) phases="\(list("apply"))" ;; *) phases="\(list("node"))" ;; esac
+            test -e "$manifest" || phases=kubelet-config
+            mkdir -p /var/lib/phases
+            for phase in $phases; do
+                echo "\(version)" >"/var/lib/phases/$phase"
+                if test $phase = kube-apiserver; then echo "    image: registry/kube-apiserver:v\(version)" >"$manifest"; fi
+                test ! -e "/fail/after-$phase" || { echo "kubeadm: cut off after $phase" >&2; exit 1; }
+            done
+            """
+    }
+
+    /// The cluster's settings name a registry for DNS before the one for everything else, as kubeadm sorts them.
+    static func kubectl(_ version: String) -> String {
+        """
+        case "$*" in
+        version*) echo "Client Version: v\(version)" ;;
+        *"get configmap"*)
+            printf '%s\\n' "apiVersion: kubeadm.k8s.io/v1beta4" dns: "  imageRepository: mirror/dns" \\
+                "imageRepository: mirror" "kind: ClusterConfiguration" "kubernetesVersion: v1.35.4" ;;
+        *"get pods --selector component=kube-apiserver"*) cat /var/lib/other-api-servers ;;
+        *"get --raw /readyz"*) test ! -e /fail/kubectl-readyz || exit 1 ;;
+        *"get --raw"*) test ! -e "/fail/${2##*/}" || { echo "error: Unauthorized" >&2; exit 1; } ;;
+        esac
+        """
+    }
+
+    /// - Parameter lost: a flag that this version has no more.
+    static func kubelet(_ version: String, lost: String) -> String {
+        """
+        for word do
+            case $word in \(lost)=*) echo "Error: failed to parse kubelet flag: unknown flag: \(lost)" >&2; exit 1 ;; esac
+        done
+        echo 'Kubernetes v\(version)'
+        """
+    }
+
+    static let flags = "/var/lib/kubelet/kubeadm-flags.env"
+
+    static let packages = "/var/lib/evenkeel/packages"
+
+    /// A node for the upgrade from 1.35.4 to 1.36.2. It has no etcd, so it takes no snapshot.
+    static func run(
+        _ playbook: String = "kubeadm-upgrade",
+        as role: PlaybookNodeRole = .worker,
+        _ body: (inout DisposableMachine) async throws -> Void
+    ) async throws {
+        try await DisposableMachine.run(playbook, as: role, to: "v1.36.2", inputs: ["SNAPSHOT_DIR": "none"]) {
+            machine in
+            machine.environment.fromVersion = "v1.35.4"
+            try await install(on: machine)
+            try await body(&machine)
+        }
+    }
+
+    /// Makes the machine a node of 1.35.4 with the packages of 1.36.2 beside it, and with the flags that kubeadm 1.34 wrote.
+    ///
+    /// - Parameter old: the folder for the packages of 1.35.4.
+    static func install(
+        on machine: DisposableMachine,
+        old: String = "/old",
+        kubeadm: (_ version: String) -> String = kubeadm,
+        kubectl: (_ version: String) -> String = kubectl
+    ) async throws {
+        let isRPM = machine.playbook.name.hasSuffix("rpm")
+        for (version, folder, lost) in [("1.35.4", old, "--none"), ("1.36.2", packages, "--pod-infra-container-image")]
+        {
+            let programs = [
+                "kubeadm": kubeadm(version), "kubelet": kubelet(version, lost: lost), "kubectl": kubectl(version),
+            ]
+            for (name, program) in programs {
+                if isRPM {
+                    try await machine.makeRPM(name, version, in: folder, program: program)
+                } else {
+                    try await machine.makePackage(name, "\(version)-1.1", in: folder, program: program)
+                }
+            }
+        }
+        try await machine.command(
+            """
+            \(isRPM ? "dnf install --assumeyes --disablerepo='*'" : "dpkg --install") \(old)/*1.35.4*
+            mkdir -p /var/lib/kubelet /etc/kubernetes/manifests
+            echo 'KUBELET_KUBEADM_ARGS="--node-ip=10.0.0.7 --pod-infra-container-image=registry.k8s.io/pause:3.10 --v=2"' \
+              >\(flags)
+            test \(machine.environment.role) = worker ||
+              echo '    image: registry.k8s.io/kube-apiserver:v1.35.4' >/etc/kubernetes/manifests/kube-apiserver.yaml
+            """
+        )
+    }
+}

@@ -1,0 +1,121 @@
+// The parts that need no machine.
+import SSH
+import Synchronization
+import Testing
+
+@testable import NodeAccess
+
+@Suite struct RemoteScriptResultTests {
+    @Test(arguments: [
+        (RemoteScriptResult.exited(.status(0), elapsed: .seconds(700)), nil),
+        (.exited(.status(3), elapsed: .seconds(700)), "exit status 3"),
+        (.exited(.status(124), elapsed: .seconds(599)), "exit status 124"),
+        (.exited(.status(124), elapsed: .seconds(600)), "ran out of time after 10m"),
+        (.exited(.status(137), elapsed: .seconds(611)), "ran out of time after 10m"),
+        (.exited(.signal("KILL"), elapsed: .seconds(5)), "killed by signal KILL"),
+        (.exited(.signal("KILL"), elapsed: .seconds(610)), "ran out of time after 10m"),
+        (.exited(.signal("SEGV"), elapsed: .seconds(610)), "killed by signal SEGV"),
+        (.overdue, "ran out of time after 10m"),
+    ])
+    func `an end is a failure's line or none`(end: RemoteScriptResult, line: String?) {
+        #expect(end.failure(limit: .seconds(600)) == line)
+    }
+}
+
+@Suite struct ScriptOutputTailTests {
+    private func shown(_ text: String, secrets: [String]) -> String {
+        let tail = ScriptOutputTail(secrets: secrets)
+        tail.append(Array(text.utf8))
+        return tail.text
+    }
+
+    @Test(arguments: [
+        ("nothing here", ["token"], "nothing here"), ("a=token b=token", ["token"], "a=••• b=•••"),
+        ("token", ["", "token"], "•••"), ("tokens", ["token", "tokens"], "•••"), ("abcd", ["abc", "bcd"], "•••"),
+        ("aaaa", ["aaa"], "•••"), ("two\nlines", ["two\nlines"], "•••"), ("short", ["much longer than that"], "short"),
+        ("é", ["é"], "•••"),
+    ])
+    func `secrets become dots`(text: String, secrets: [String], expected: String) {
+        #expect(shown(text, secrets: secrets) == expected)
+    }
+
+    @Test func `a secret is found across the pieces it arrives in`() {
+        let tail = ScriptOutputTail(secrets: ["hunter2"])
+        for byte in "x=hunter2;".utf8 { tail.append(.standardOutput([byte])) }
+        #expect(tail.text == "x=•••;")
+    }
+
+    @Test func `no part of a secret is shown where the output was cut`() {
+        let secret = "0123456789"
+        for shift in 0..<24 {
+            let tail = ScriptOutputTail(secrets: [secret])
+            tail.append(Array(String(repeating: "-", count: 40_000).utf8))
+            let rest = String(repeating: "x", count: ScriptOutputTail.limit - 12 + shift)
+            tail.append(Array((secret + rest).utf8))
+            let digits = tail.text.filter { ("0"..."9").contains($0) }
+            #expect(digits.isEmpty, "shift \(shift)")
+            #expect(tail.text.utf8.count <= ScriptOutputTail.limit)
+        }
+    }
+
+    @Test func `the end of long output is kept, from a whole character`() {
+        let text = "x" + String(repeating: "€", count: 20_000)
+        let end = shown(text, secrets: [])
+        #expect(end.utf8.count == ScriptOutputTail.limit - ScriptOutputTail.limit % 3)
+        #expect(end.allSatisfy { $0 == "€" })
+    }
+
+    @Test func `much output in many pieces keeps its end`() {
+        let tail = ScriptOutputTail(secrets: ["never"])
+        let lines = (0..<40_000).map { "line \($0)\n" }
+        for line in lines { tail.append(Array(line.utf8)) }
+        #expect(tail.text.utf8.count == ScriptOutputTail.limit)
+        #expect(lines.joined().hasSuffix(tail.text))
+    }
+
+    @Test func `bytes that are no text are replaced and still bounded`() {
+        let tail = ScriptOutputTail(secrets: [])
+        tail.append([UInt8](repeating: 0xFF, count: ScriptOutputTail.limit))
+        #expect(tail.text.utf8.count <= ScriptOutputTail.limit)
+        #expect(tail.text.allSatisfy { $0 == "\u{FFFD}" })
+    }
+}
+
+@Suite struct LoginSemaphoreTests {
+    private struct TestError: Error {}
+
+    private final class ConcurrencyCounter: Sendable {
+        let state = Mutex((now: 0, most: 0, entries: 0))
+    }
+
+    @Test func `no more are inside than there are places, and all get in`() async throws {
+        let gate = LoginSemaphore(places: 3)
+        let crowd = ConcurrencyCounter()
+        try await withThrowingDiscardingTaskGroup { group in
+            for _ in 0..<60 {
+                group.addTask {
+                    try await gate.withPlace {
+                        crowd.state.withLock { $0 = ($0.now + 1, max($0.most, $0.now + 1), $0.entries + 1) }
+                        for _ in 0..<20 { await Task.yield() }
+                        crowd.state.withLock { $0.now -= 1 }
+                    }
+                }
+            }
+        }
+        let (now, most, entries) = crowd.state.withLock { $0 }
+        #expect(now == 0 && most <= 3 && entries == 60)
+    }
+
+    @Test func `a cancelled task gives up waiting and takes no place, and an error gives its place back`() async throws
+    {
+        let gate = LoginSemaphore(places: 1)
+        try await gate.withPlace {
+            let tasks = (0..<5).map { _ in Task { try await gate.withPlace { _ = Issue.record("was let in") } } }
+            await Task.yield()
+            for task in tasks { task.cancel() }
+            for task in tasks { await #expect(throws: CancellationError.self) { try await task.value } }
+        }
+        await #expect(throws: TestError.self) { try await gate.withPlace { throw TestError() } }
+        #expect(try await gate.withPlace { "free" } == "free")
+    }
+}

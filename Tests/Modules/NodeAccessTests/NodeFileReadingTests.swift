@@ -1,0 +1,50 @@
+import Foundation
+import Testing
+
+@testable import NodeAccess
+
+/// A file that is read on a node, with sudo where that is needed.
+struct NodeFileReadingTests {
+    @Test func `the first file that is there is read byte for byte, or every place is told`() async throws {
+        try await SSHTestNode.run { node in
+            let (shell, text) = (node.shell(), "first\n\n  $(touch ~/pasted) ' \" ü\n")
+            try node.write(text, to: "it's $HOME")
+            try node.write("", to: "empty")
+            let paths = ["none", "it's $HOME", "boot"].map(node.path)
+            let found = try await shell.text(ofFirst: paths, on: node.target)
+            #expect(found.path == paths[1] && found.text == text && !node.exists("pasted"))
+            #expect(try await shell.text(ofFirst: [node.path("empty")], on: node.target).text.isEmpty)
+            await #expect(throws: NodeFileError.missing("node-1", paths: ["/no/a", "/no/b"])) {
+                try await shell.text(ofFirst: ["/no/a", "/no/b"], on: node.target)
+            }
+        }
+    }
+
+    @Test func `sudo is asked only where the user cannot read a file, and its refusal is told without the password`()
+        async throws
+    {
+        try await SSHTestNode.run { node in
+            func read(_ path: String) async throws -> String {
+                do { return try await node.shell().text(ofFirst: [path], on: node.target).text } catch let error
+                    as NodeFileError
+                {
+                    return error.description
+                }
+            }
+            try node.useSudo(wanting: "hunter2", given: "hunter2")
+            #expect(try await read(node.path("boot")) == "old\n")
+            #expect(!node.exists("calls"))
+            #expect(try await read("/no") == NodeFileError.missing("node-1", paths: ["/no"]).description)
+            #expect(node.exists("calls"))
+            for (password, words) in [(nil, "a password is required"), ("wolves", "1 incorrect password attempt")] {
+                node.options.sudoPassword = password
+                let line = try await read("/no")
+                #expect(line.contains("cannot become root (sudo: \(words))") && !line.contains("wolves"), "\(line)")
+            }
+            node.options.usesSudo = false
+            #expect(
+                try await read(node.path("bin")).contains("cannot be read by \(NSUserName()), and ssh.become is none")
+            )
+        }
+    }
+}

@@ -1,0 +1,174 @@
+// A practice machine with a real package manager, small packages made on the spot, and a package source of its own.
+import Testing
+
+@testable import NodeAccess
+
+enum PackageManager: String, CaseIterable {
+    case apt, dnf, zypper
+}
+
+/// Each property and function is a piece of shell for ``PracticeMachine/command(_:)``.
+struct PackageScripts {
+    let manager: PackageManager
+
+    /// Runs a playbook on a machine that has no packages yet. The databases of this system would only cost time.
+    static func run(
+        _ playbook: String,
+        with manager: PackageManager,
+        inputs: [String: String] = [:],
+        _ body: (inout DisposableMachine, PackageScripts) async throws -> Void
+    ) async throws {
+        let site = Self(manager: manager)
+        try await DisposableMachine.run(playbook, inputs: inputs) { machine in
+            try await machine.command(site.setUp)
+            try await body(&machine, site)
+        }
+    }
+
+    private var setUp: String {
+        """
+        mkdir -p /etc/rpm /etc/dnf/vars /etc/yum.repos.d /etc/zypp/repos.d /source
+        for folder in /var/lib/dpkg /var/lib/apt /var/cache/apt; do mount -t tmpfs -o mode=755 tmpfs $folder; done
+        mkdir -p /var/lib/dpkg/info /var/lib/dpkg/updates /var/lib/apt/lists/partial /var/cache/apt/archives/partial
+        touch /var/lib/dpkg/status; echo 1 >/var/lib/dpkg/info/format
+        rm -rf /etc/dpkg/dpkg.cfg.d/* /etc/apt/apt.conf.d/* /etc/zypp/systemCheck*
+        echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros.site; echo 9 >/etc/dnf/vars/releasever
+        printf '[main]\\nmultiversion = provides:multiversion(kernel)\\n' >/etc/zypp/zypp.conf
+        test \(manager) != zypper || echo ID=opensuse-leap >/etc/os-release
+        """
+    }
+
+    /// Makes a package with one file, which is a script that prints the version.
+    ///
+    /// - Parameters:
+    ///   - path: of that file, `/usr/bin/NAME` by default. Below /etc it is a configuration file.
+    ///   - field: one more line for the package's head, in the words of its format.
+    func make(
+        _ name: String,
+        _ version: String,
+        in folder: String,
+        path: String? = nil,
+        program: String? = nil,
+        needs: String? = nil,
+        field: String = "",
+        architecture: String = "all"
+    ) -> String {
+        let path = path ?? "/usr/bin/\(name)"
+        let isConfiguration = path.hasPrefix("/etc/")
+        let dependency = needs.map { "\(manager == .apt ? "Depends" : "Requires"): \($0)" } ?? ""
+        let file = """
+            rm -rf /stage; mkdir -p /stage/DEBIAN '\(folder)'
+            install -D -m 755 /dev/stdin /stage\(path) <<'END'
+            #!/bin/sh
+            \(program ?? "echo \(name) \(version)")
+            END
+
+            """
+        let deb = """
+            printf '%s\\n' 'Package: \(name)' 'Version: \(version)-1' 'Architecture: \(architecture)' 'Maintainer: x' \\
+              '\(dependency)' '\(field)' 'Description: x' | grep . >/stage/DEBIAN/control
+            \(isConfiguration ? "echo \(path) >/stage/DEBIAN/conffiles" : "")
+            dpkg-deb -Znone --build /stage '\(folder)' >/dev/null
+
+            """
+        let rpm = """
+            printf '%s\\n' 'Name: \(name)' 'Version: \(version)' 'Release: 1' 'Summary: x' 'License: x' 'AutoReqProv: no' \\
+              '\(dependency)' '\(field)' %description x %install 'install -D /stage\(path) %{buildroot}\(path)' \\
+              %files '\(isConfiguration ? "%config(noreplace) " : "")\(path)' >/stage/spec
+            rpmbuild -bb --quiet --target \(architecture == "all" ? "noarch" : architecture) \\
+              --define '__os_install_post %{nil}' --define '_rpmdir \(folder)' \\
+              --define '_build_name_fmt %%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm' /stage/spec >/dev/null
+
+            """
+        return file + (manager == .apt ? deb : rpm)
+    }
+
+    /// Makes a kernel as its system does: for apt a package with a name of its own, on which a second one depends.
+    func makeKernel(_ number: Int, in folder: String) -> String {
+        let path = "/boot/vmlinuz-6.1.0-\(number)-lab"
+        guard manager == .apt else {
+            let field = "Provides: installonlypkg(kernel) multiversion(kernel)"
+            return make("kernel-core", "6.1.\(number)", in: folder, path: path, field: field)
+        }
+        let name = "linux-image-6.1.0-\(number)-lab"
+        return make(name, "6.1.\(number)", in: folder, path: path)
+            + make("linux-image-lab", "6.1.\(number)", in: folder, needs: name)
+    }
+
+    /// Installs the packages of a folder. A kernel among them is from before the boot, and asks for no reboot.
+    func install(_ folder: String) -> String {
+        "\(manager == .apt ? "dpkg --install" : "rpm --install") \(folder)/* >/dev/null; rm -f /boot/vmlinuz-*\n"
+    }
+
+    func hold(_ name: String) -> String {
+        switch manager {
+        case .apt: "apt-mark hold \(name) >/dev/null\n"
+        case .dnf: "echo excludepkgs=\(name) >>/etc/dnf/dnf.conf\n"
+        case .zypper: "zypper --quiet addlock \(name)\n"
+        }
+    }
+
+    /// Prints the names of the packages on hold.
+    var holds: String {
+        switch manager {
+        case .apt: "apt-mark showhold\n"
+        case .dnf: "sed -n s/^excludepkgs=//p /etc/dnf/dnf.conf\n"
+        case .zypper: "sed -n 's/^solvable_name: //p' /etc/zypp/locks\n"
+        }
+    }
+
+    /// Makes the folder /source the machine's package source.
+    var publish: String {
+        guard manager == .apt else {
+            return """
+                createrepo_c --quiet /source
+                printf '[near]\\nname=near\\nbaseurl=file:///source\\nenabled=1\\ngpgcheck=0\\n' |
+                  tee /etc/zypp/repos.d/near.repo >/etc/yum.repos.d/near.repo
+
+                """
+        }
+        return """
+            for file in /source/*.deb; do
+              dpkg-deb --field "$file"
+              printf 'Filename: ./%s\\nSize: %s\\nSHA256: %s\\n\\n' "${file##*/}" "$(stat -c %s "$file")" \\
+                "$(sha256sum "$file" | cut -d ' ' -f 1)"
+            done >/source/Packages
+            echo 'deb [trusted=yes] copy:/source ./' >/etc/apt/sources.list
+
+            """
+    }
+
+    /// Leaves the database as an update does that is killed half-way. apt's is killed by a script of its package.
+    var interrupt: String {
+        guard manager == .apt else {
+            return make("half", "1", in: "/half", path: "/opt/half-1") + make("half", "2", in: "/half")
+                + "rpm --install /half/*.rpm\n"
+        }
+        return make("half", "1", in: "/half") + """
+            printf '#!/bin/sh\\ntest -e /half/killed || { touch /half/killed; kill -9 $PPID; }\\n' >/stage/DEBIAN/postinst
+            chmod 755 /stage/DEBIAN/postinst; dpkg-deb --build /stage /half >/dev/null
+            ! dpkg --install /half/*.deb >/dev/null
+
+            """
+    }
+
+    /// What people do after ``interrupt``.
+    var finish: String { manager == .apt ? "dpkg --configure -a\n" : "rpm --erase half-1\n" }
+    var interruptedCode: String { manager == .apt ? "dpkg-interrupted" : "rpm-interrupted" }
+    /// The ending of a new configuration file that waits beside a changed one.
+    var newEnding: String { manager == .apt ? "dpkg-dist" : "rpmnew" }
+
+    /// Lets systemctl say that every unit starts this program.
+    static func unit(starting program: String) -> String {
+        """
+        sed -i '2i case "$*" in *ExecStart*) echo "ExecStart={ path=\(program) ; argv[]=\(program) ; }"; exit ;; esac' \\
+          /usr/local/bin/systemctl
+
+        """
+    }
+}
+
+extension PlaybookPreflightResult {
+    /// The codes of all findings, each once and sorted.
+    var sortedCodes: [String] { Set(findings.map(\.code)).sorted() }
+}

@@ -1,0 +1,45 @@
+import SSH
+import Synchronization
+import Testing
+
+@testable import NodeAccess
+
+struct StepNoticeScannerTests {
+    private func notices(_ pieces: [SSHOutput], secrets: [String] = []) -> [String] {
+        let found = Mutex<[String]>([])
+        let scanner = ScriptReportMessageScanner(secrets: secrets) { notice in found.withLock { $0.append(notice) } }
+        for piece in pieces { scanner.append(piece) }
+        scanner.endScript()
+        return found.withLock { $0 }
+    }
+
+    private func notices(_ text: String, secrets: [String] = []) -> [String] {
+        notices(text.utf8.map { .standardOutput([$0]) }, secrets: secrets)
+    }
+
+    @Test func `only a line that begins with the prefix is a notice, and it has no control characters`() {
+        let text = "+ echo evenkeel-notice: no\nevenkeel-notice: a\tb\u{1B}c\r\nevenkeel-notice: \nevenkeel-notice:x\n"
+        #expect(notices(text) == ["a b c"])
+    }
+
+    @Test func `the other stream does not break a line`() {
+        let pieces: [SSHOutput] = [
+            .standardOutput(Array("evenkeel-no".utf8)), .standardError(Array("evenkeel-notice: b\n50 %".utf8)),
+            .standardOutput(Array("tice: a\n".utf8)),
+        ]
+        #expect(notices(pieces) == ["b", "a"])
+    }
+
+    @Test func `secrets are masked, also across the cut and across lines`() {
+        let padding = String(repeating: "x", count: ScriptReportMessageScanner.maxLength - 3)
+        #expect(notices("evenkeel-notice: \(padding)hunter2", secrets: ["hunter2"]) == ["\(padding)•••…"])
+        #expect(notices("evenkeel-notice: key first\nsecond", secrets: ["first\nsecond"]) == ["key •••"])
+    }
+
+    @Test func `count and length are bounded, and the cut is visible`() {
+        let many = notices((1...50).map { "evenkeel-notice: \($0)\n" }.joined())
+        #expect(many == (1...20).map { "\($0)" } + ["more than 20 notices: the others are not kept"])
+        let long = notices("evenkeel-notice: " + String(repeating: "한", count: 1000))
+        #expect(long == [String(repeating: "한", count: 166) + "…"])
+    }
+}

@@ -1,0 +1,261 @@
+/// Tries every order and every place for the pods of a puzzle, with rules written down once more.
+struct BruteForceSolver {
+    private let puzzle: RandomRuleCluster
+    private let nodes: Int
+    private var seen: Set<Int> = []
+    /// The most nodes that leave in any order.
+    private(set) var most = 0
+
+    init(_ puzzle: RandomRuleCluster) {
+        self.puzzle = puzzle
+        nodes = puzzle.zones.count
+        explore(puzzle.home, left: (1 << nodes) - 1, renewed: 0)
+    }
+
+    /// - Parameter renewed: the pods that have been made anew, and ask for what their templates say.
+    private mutating func explore(_ home: [Int], left: Int, renewed: Int) {
+        if most == nodes { return }
+        var key = left << home.count | renewed
+        for node in home { key = key * 5 + node }
+        if !seen.insert(key).inserted { return }
+        most = max(most, nodes - left.nonzeroBitCount)
+        for wave in 1..<(1 << nodes) where wave & left == wave && wave.nonzeroBitCount <= puzzle.maxOut {
+            if let rounds = rounds(home, wave) { place(home, home, wave, left, rounds, renewed, from: 0) }
+        }
+    }
+
+    private func contains(_ wave: Int, _ node: Int) -> Bool { wave >> node & 1 == 1 }
+
+    /// What the neediest node needs; nil where limits or budgets forbid the wave.
+    private func rounds(_ home: [Int], _ wave: Int) -> Int? {
+        if let limit = puzzle.perZone {
+            for zone in 0...1 {
+                let out = (0..<nodes).count { contains(wave, $0) && puzzle.zones[$0] == zone }
+                if out > limit { return nil }
+            }
+        }
+        var rounds = 1
+        var totals = puzzle.apps.map { _ in 0 }
+        for node in 0..<nodes where contains(wave, node) {
+            var counts = puzzle.apps.map { _ in 0 }
+            for pod in home.indices where home[pod] == node { counts[puzzle.app[pod]] += 1 }
+            for (app, count) in counts.enumerated() {
+                totals[app] += count
+                rounds = max(rounds, (count + puzzle.apps[app].allowed - 1) / puzzle.apps[app].allowed)
+            }
+        }
+        for (app, count) in totals.enumerated() where count > rounds * puzzle.apps[app].allowed { return nil }
+        return rounds
+    }
+
+    private mutating func place(
+        _ before: [Int],
+        _ home: [Int],
+        _ wave: Int,
+        _ left: Int,
+        _ rounds: Int,
+        _ renewed: Int,
+        from start: Int
+    ) {
+        var pod = start
+        while pod < home.count, !contains(wave, before[pod]) { pod += 1 }
+        if pod == home.count {
+            if fitsOnReturn(home, wave, renewed), findsCompanyOnReturn(home, wave), fitsInAnyOrder(home, wave, renewed),
+                isAllowed(before, home, wave, rounds),
+                !hasNeedlessWait(before, home, wave, rounds, renewed)
+            {
+                explore(home, left: left & ~wave, renewed: renewed)
+            }
+            return
+        }
+        for node in 0..<nodes where !contains(wave, node) && hasRoom(home, node, renewed, for: pod) {
+            var next = home
+            next[pod] = node
+            place(before, next, wave, left, rounds, renewed | 1 << pod, from: pod + 1)
+        }
+        if mayWaitForNode(pod, before, wave) {
+            place(before, home, wave, left, rounds, renewed | 1 << pod, from: pod + 1)
+        }
+    }
+
+    /// Whether every node of the wave holds those that wait for it, as they are made anew.
+    private func fitsOnReturn(_ home: [Int], _ wave: Int, _ renewed: Int) -> Bool {
+        home.indices.allSatisfy { !contains(wave, home[$0]) || hasRoom(home, home[$0], renewed, for: $0) }
+    }
+
+    /// Whether those that wait find on their nodes what they need beside them once all nodes are back.
+    private func findsCompanyOnReturn(_ home: [Int], _ wave: Int) -> Bool {
+        let waiting = home.indices.filter { contains(wave, home[$0]) }
+        let all = Array(home.indices)
+        for pod in waiting {
+            if let topology = puzzle.apps[puzzle.app[pod]].spread, !isEven(pod, home, all, topology, 0) { return false }
+        }
+        var open = waiting.filter { puzzle.apps[puzzle.app[$0]].needs != nil }
+        while !open.isEmpty {
+            let next = open.firstIndex { pod in
+                guard let (app, topology) = puzzle.apps[puzzle.app[pod]].needs else { return true }
+                let there = all.filter { puzzle.app[$0] == app && !open.contains($0) }
+                return there.contains { domain(home[$0], topology) == domain(home[pod], topology) }
+                    || app == puzzle.app[pod] && there.isEmpty
+            }
+            guard let next else { return false }
+            open.remove(at: next)
+        }
+        return true
+    }
+
+    /// Whether nobody who waits is robbed of its place: each node has room for all that might come there, or these are all alike.
+    private func fitsInAnyOrder(_ home: [Int], _ wave: Int, _ renewed: Int) -> Bool {
+        let waiting = home.indices.filter { contains(wave, home[$0]) }
+        func reaches(_ pod: Int, _ node: Int) -> Bool {
+            puzzle.apps[puzzle.app[pod]].volumeZone.map { $0 == puzzle.zones[node] } ?? true
+        }
+        return waiting.map { home[$0] }.allSatisfy { node in
+            let callers = waiting.filter { reaches($0, node) }
+            var crowded = home
+            for pod in callers { crowded[pod] = node }
+            if callers.allSatisfy({ hasRoom(crowded, node, renewed, for: $0) }) { return true }
+            return callers.allSatisfy { one in
+                callers.allSatisfy { other in
+                    let (app, twin) = (puzzle.apps[puzzle.app[one]], puzzle.apps[puzzle.app[other]])
+                    return reaches(one, home[other]) && (app.template ?? app.size) == (twin.template ?? twin.size)
+                        && app.hasDisk == twin.hasDisk && app.hasDevice == twin.hasDevice
+                }
+            }
+        }
+    }
+
+    /// Its node takes it back, and nothing of its budget leaves other nodes, nor more than it allows this one, unless the pod is
+    /// the last to go.
+    private func mayWaitForNode(_ pod: Int, _ before: [Int], _ wave: Int) -> Bool {
+        let app = puzzle.apps[puzzle.app[pod]]
+        if let zone = app.volumeZone, zone != puzzle.zones[before[pod]] { return false }
+        let matchingPods = before.indices.filter { puzzle.app[$0] == puzzle.app[pod] && contains(wave, before[$0]) }
+        return (matchingPods.count <= app.allowed || app.leavesOneByOne)
+            && matchingPods.allSatisfy { before[$0] == before[pod] }
+    }
+
+    /// Pods that wait for their node when all others of their budget have left it one after another.
+    private func lastToLeave(_ before: [Int], _ home: [Int], _ leaving: [Int]) -> [Int] {
+        leaving.filter { pod in
+            let app = puzzle.apps[puzzle.app[pod]]
+            return home[pod] == before[pod] && leaving.count { puzzle.app[$0] == puzzle.app[pod] } > app.allowed
+        }
+    }
+
+    /// A pod waits though another node could take it, the rest being as it is.
+    private func hasNeedlessWait(_ before: [Int], _ home: [Int], _ wave: Int, _ rounds: Int, _ renewed: Int) -> Bool {
+        home.indices.contains { pod in
+            guard contains(wave, home[pod]) else { return false }
+            return (0..<nodes).contains { node in
+                var other = home
+                other[pod] = node
+                return !contains(wave, node) && hasRoom(home, node, renewed, for: pod)
+                    && isAllowed(before, other, wave, rounds)
+            }
+        }
+    }
+
+    private func hasRoom(_ home: [Int], _ node: Int, _ renewed: Int, for pod: Int) -> Bool {
+        let app = puzzle.apps[puzzle.app[pod]]
+        if let zone = app.volumeZone, zone != puzzle.zones[node] { return false }
+        let others = home.indices.filter { home[$0] == node && $0 != pod }
+        func count(_ isMeant: (RandomRuleCluster.WorkloadSpec) -> Bool) -> Int {
+            others.count { isMeant(puzzle.apps[puzzle.app[$0]]) }
+        }
+        if app.hasDisk, let limit = puzzle.diskLimit, count(\.hasDisk) >= limit { return false }
+        if app.hasDevice, count(\.hasDevice) >= puzzle.devices[node] { return false }
+        let load = others.reduce(app.template ?? app.size) { load, other in
+            let app = puzzle.apps[puzzle.app[other]]
+            return load + (renewed >> other & 1 == 1 ? app.template ?? app.size : app.size)
+        }
+        return load <= RandomRuleCluster.capacity
+    }
+
+    /// Pods that wait are in the way of others on their node, and of use to nobody.
+    private func isAllowed(_ before: [Int], _ home: [Int], _ wave: Int, _ rounds: Int) -> Bool {
+        let leaving = home.indices.filter { contains(wave, before[$0]) }
+        for pod in leaving {
+            for other in home.indices where other != pod && conflict(pod, other, home) { return false }
+        }
+        let moved = leaving.filter { home[$0] != before[$0] }
+        let standing = home.indices.filter { !contains(wave, home[$0]) }
+        let last = lastToLeave(before, home, leaving)
+        if Set(last.map { puzzle.app[$0] }).count < last.count { return false }
+        for pod in moved {
+            guard let topology = puzzle.apps[puzzle.app[pod]].spread else { continue }
+            if !isEven(pod, home, standing + last, topology, wave) { return false }
+        }
+        return isGrounded(moved, standing, before, home, rounds)
+    }
+
+    private func domain(_ node: Int, _ topology: RandomRuleCluster.Topology) -> Int {
+        topology == .host ? node : puzzle.zones[node]
+    }
+
+    private func conflict(_ pod: Int, _ other: Int, _ home: [Int]) -> Bool {
+        let (first, second) = (puzzle.apps[puzzle.app[pod]], puzzle.apps[puzzle.app[other]])
+        if first.bindsPort, second.bindsPort, home[pod] == home[other] { return true }
+        if let (app, topology) = first.avoids, app == puzzle.app[other] {
+            if domain(home[pod], topology) == domain(home[other], topology) { return true }
+        }
+        if let (app, topology) = second.avoids, app == puzzle.app[pod] {
+            if domain(home[pod], topology) == domain(home[other], topology) { return true }
+        }
+        return false
+    }
+
+    private func isEven(
+        _ pod: Int,
+        _ home: [Int],
+        _ pods: [Int],
+        _ topology: RandomRuleCluster.Topology,
+        _ wave: Int
+    ) -> Bool {
+        let honors = puzzle.apps[puzzle.app[pod]].honorsTaints
+        var counts: [Int: Int] = [:]
+        for node in 0..<nodes where !(honors && contains(wave, node)) {
+            let here = pods.count { home[$0] == node && puzzle.app[$0] == puzzle.app[pod] }
+            counts[domain(node, topology), default: 0] += here
+        }
+        return (counts[domain(home[pod], topology)] ?? 0) - (counts.values.min() ?? 0) <= 1
+    }
+
+    /// Whether a pod of the app is in the zone at any time: more of them move within it than may go at once.
+    private func keepsOne(
+        _ app: Int,
+        _ topology: RandomRuleCluster.Topology,
+        near node: Int,
+        _ moves: [(Int, Int)]
+    ) -> Bool {
+        let zone = domain(node, topology)
+        return moves.count { domain($0.0, topology) == zone && domain($0.1, topology) == zone }
+            > puzzle.apps[app].allowed
+    }
+
+    private func isGrounded(_ moved: [Int], _ pods: [Int], _ before: [Int], _ home: [Int], _ rounds: Int) -> Bool {
+        var open = moved.filter { puzzle.apps[puzzle.app[$0]].needs != nil }
+        var standing = Set(pods).subtracting(open)
+        while !open.isEmpty {
+            let next = open.first { pod in
+                guard let (app, topology) = puzzle.apps[puzzle.app[pod]].needs else { return true }
+                let meant = home.indices.filter { puzzle.app[$0] == app }
+                let isBeside = meant.contains { other in
+                    standing.contains(other) && domain(home[other], topology) == domain(home[pod], topology)
+                }
+                let moves = moved.filter { puzzle.app[$0] == app }.map { (before[$0], home[$0]) }
+                if isBeside || keepsOne(app, topology, near: home[pod], moves) { return true }
+                return app == puzzle.app[pod] && rounds == 1 && meant.allSatisfy { !standing.contains($0) }
+            }
+            guard let next else { return false }
+            open.removeAll { $0 == next }
+            standing.insert(next)
+        }
+        return true
+    }
+}
+
+extension RandomRuleCluster.WorkloadSpec {
+    /// Its budget lets one pod go at a time, and any of them could be the last: their volumes are alike.
+    fileprivate var leavesOneByOne: Bool { allowed == 1 }
+}

@@ -1,0 +1,72 @@
+import ClusterModel
+import TestSupport
+import Testing
+
+@testable import Planning
+
+/// What a run asks of the surroundings of its nodes must have the same answer as in the whole cluster.
+struct ClusterSubsetRuleTests {
+    private static let now = Instant(milliseconds: 0)
+
+    private func verifier(_ cluster: Cluster, _ policy: MaintenancePolicy) -> PlanVerifier {
+        PlanVerifier(cluster: cluster, policy: policy, campaign: PlanRequest(purpose: .service))
+    }
+
+    /// A wave of one or two nodes, each of their pods on some node by chance.
+    private func wave(in cluster: Cluster, _ random: inout SplitMix) -> Wave {
+        let names = cluster.nodes.map(\.name).shuffled(using: &random)
+        let leaving = Array(names.prefix(Int.random(in: 1...2, using: &random)))
+        let moves = cluster.pods.compactMap { pod -> PlannedMove? in
+            guard let from = pod.node, leaving.contains(from), pod.isEvictedByDrain else { return nil }
+            return names.randomElement(using: &random).map { PlannedMove(pod: pod.id, from: from, to: $0) }
+        }
+        return Wave(number: 1, rounds: Int.random(in: 1...2, using: &random), nodes: leaving, moves: moves)
+    }
+
+    private func claims(on wave: Wave, _ verifier: PlanVerifier) -> [PlanViolation] {
+        verifier.refutation(of: wave.nodes, rounds: wave.rounds, placements: wave.moves, at: Self.now)
+    }
+
+    @Test func `every rule says the same of nodes that leave as in the whole cluster`() {
+        var (refused, smaller) = (0, 0)
+        let count = TestThoroughness.cases(1500, of: 20_000)
+        for seed in 1...UInt64(count) {
+            var random = SplitMix(seed: seed)
+            let puzzle = RandomRuleCluster(seed: seed)
+            let cluster = puzzle.cluster
+            let wave = wave(in: cluster, &random)
+            let near = cluster.surroundings(of: Set(wave.nodes))
+            let policy = puzzle.policy
+            let whole = claims(on: wave, verifier(cluster, policy))
+            #expect(claims(on: wave, verifier(near, policy)) == whole, "seed \(seed)")
+            if !whole.isEmpty { refused += 1 }
+            if near.pods.count < cluster.pods.count { smaller += 1 }
+        }
+        #expect(refused > count / 4 && refused < count * 9 / 10, "\(refused) refused")
+        #expect(smaller > count / 5, "\(smaller) smaller")
+    }
+
+    @Test func `the same nodes may leave beside others as in the whole cluster`() {
+        for seed in 1...UInt64(TestThoroughness.cases(300, of: 4000)) {
+            var random = SplitMix(seed: seed)
+            var generator = RandomClusterGenerator(seed: seed)
+            let cluster = generator.make().withPartners
+            let names = cluster.nodes.map(\.name).shuffled(using: &random)
+            let (out, candidates) = (Array(names.prefix(1)), Array(names.dropFirst().prefix(3)))
+            func admissible(in cluster: Cluster) -> [String] {
+                let policy = MaintenancePolicy(
+                    maxOut: .count(3),
+                    defaultBudget: seed.isMultiple(of: 2) ? .count(1) : nil
+                )
+                return verifier(cluster, policy)
+                    .admissible(among: candidates, beside: out, draining: out, at: Self.now)
+            }
+            let near = cluster.surroundings(of: Set(out + candidates))
+            #expect(admissible(in: near) == admissible(in: cluster), "seed \(seed)")
+        }
+    }
+}
+
+extension Pod {
+    fileprivate var isEvictedByDrain: Bool { !isDaemon && !isMirror && !isFinished && !terminating }
+}

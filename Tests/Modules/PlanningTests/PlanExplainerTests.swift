@@ -1,0 +1,152 @@
+import ClusterModel
+import Testing
+
+@testable import Planning
+
+@Suite struct PlanExplainerTests {
+    /// A plan by hand, so that what it could have done better is known.
+    private func plan(
+        _ waves: [[String]],
+        _ moves: [PlannedMove] = [],
+        _ policy: MaintenancePolicy = MaintenancePolicy(maxOut: .count(2))
+    ) -> Plan {
+        let waves = zip(1..., waves).map { number, nodes in
+            Wave(number: number, rounds: 1, nodes: nodes, moves: moves.filter { nodes.contains($0.from) })
+        }
+        return Plan(waves, PlanRequest(purpose: .service), policy)
+    }
+
+    private func alternatives(_ plan: Plan, _ cluster: Cluster, _ node: String) -> [NodeExplanation.EarlierWave] {
+        PlanExplainer(plan, on: cluster).explain(node)?.places.flatMap(\.earlier) ?? []
+    }
+
+    private func possible(_ alternative: NodeExplanation.EarlierWave?) -> NodeExplanation.PlanCostIncrease? {
+        if case .possible(let cost) = alternative?.verdict { cost } else { nil }
+    }
+
+    private func reason(_ alternative: NodeExplanation.EarlierWave?) -> String {
+        guard case .forbidden(let ground, let why) = alternative?.verdict else { return "possible" }
+        return "\(ground.rawValue): \(why)"
+    }
+
+    @Test func `a full wave says so`() {
+        let cluster = Cluster.with(nodes: 3)
+        let found = alternatives(campaignPlan(cluster, MaintenancePolicy(maxOut: .count(1))), cluster, "w-3")
+        #expect(found.map(\.wave) == [1, 2])
+        #expect(found.map(reason) == Array(repeating: "max-out: it is full: 1 of 1 nodes allowed out", count: 2))
+    }
+
+    /// Four workers, the first in zone a and the second in zone b, with pods of so many cores, and where these go.
+    @Test(
+        arguments: [
+            (
+                [1, 1], ["w-3", "w-3"], MaintenancePolicy(maxOut: .count(2)),
+                "budget: budget shop/web allows 1 at once, the wave evicts 2 in 1 round"
+            ),
+            ([], [], MaintenancePolicy(maxOut: .count(2), oneZoneAtATime: true), "zone: nodes of several zones (a, b)"),
+            (
+                [3, 2], ["w-3", "w-1"], MaintenancePolicy(maxOut: .count(2), defaultBudget: nil),
+                "room: pod shop/web-2 asks for 2 cores, and the best node, w-3, has 1 cores free"
+            ),
+        ] as [([Int64], [String], MaintenancePolicy, String)]
+    )
+    func `what keeps a node from an earlier wave is named with its numbers`(
+        cores: [Int64],
+        targets: [String],
+        policy: MaintenancePolicy,
+        why: String
+    ) {
+        let cluster = Cluster.with(nodes: 3) { builder in
+            builder[node: "w-1"].labels[zoneKey] = "a"
+            builder[node: "w-2"].labels[zoneKey] = "b"
+            builder.addWorkload("web", on: cores.indices.map { "w-\($0 + 1)" })
+            for (number, cores) in zip(1..., cores) {
+                builder["web-\(number)"].requests.cpu = cores * 1000
+            }
+            if policy.defaultBudget != nil { builder.addBudget("web", app: "web", .maxUnavailable(.count(1))) }
+        }
+        let moves = zip(1..., targets).map { move("web-\($0)", "w-\($0)", $1) }
+        let plan = plan([["w-1"], ["w-2"]], moves, policy)
+        #expect(reason(alternatives(plan, cluster, "w-2").first).hasPrefix(why))
+    }
+
+    @Test func `what could have been is told with what it would cost`() throws {
+        let cluster = Cluster.with(nodes: 4) { $0.addWorkload("a", on: ["w-1"]) }
+        let plan = plan([["w-2"], ["w-1", "w-3"], ["w-4"]], [move("a-1", "w-1", "w-2")])
+        let found = alternatives(plan, cluster, "w-1")
+        // The pod goes to w-3 or w-4, which have not had their turn: it moves twice, in one wave the fewer.
+        let cost = try #require(possible(found.first), "\(found)")
+        #expect(cost.waves == -1 && cost.evictions >= 0 && cost.nodesLeftOut == 0, "\(cost)")
+    }
+
+    @Test func `the wave's other pods may make way`() {
+        let cluster = Cluster.with(nodes: 4) {
+            $0.addWorkload("a", on: ["w-1"], cpu: 2000)
+            $0.addWorkload("b", on: ["w-2"], cpu: 3000)
+            $0.addWorkload("c", on: ["w-3"], cpu: 2000)
+        }
+        let policy = MaintenancePolicy(maxOut: .count(2), defaultBudget: nil)
+        let plan = plan([["w-1"], ["w-2"]], [move("a-1", "w-1", "w-4"), move("b-1", "w-2", "w-1")], policy)
+        #expect(reason(alternatives(plan, cluster, "w-2").first) == "possible")
+    }
+
+    @Test func `pods that would have come to the node find another place`() {
+        let cluster = Cluster.with(nodes: 4) { $0.addWorkload("a", on: ["w-1"]) }
+        let plan = plan([["w-1"], ["w-2"]], [move("a-1", "w-1", "w-2"), move("a-1", "w-2", "w-1")])
+        let cost = possible(alternatives(plan, cluster, "w-2").first)
+        #expect(cost == NodeExplanation.PlanCostIncrease(waves: -1, rounds: -1, evictions: -1, nodesLeftOut: 0))
+    }
+
+    @Test func `a canary is kept small`() {
+        let cluster = Cluster.with(nodes: 3)
+        let policy = MaintenancePolicy(maxOut: .count(2), canary: CanaryPolicy(nodes: 1, soak: .seconds(60)))
+        var plan = plan([["w-1"], ["w-2", "w-3"]], [], policy)
+        plan.waves[0].isCanary = true
+        #expect(reason(alternatives(plan, cluster, "w-2").first) == "canary: it is the canary, kept to 1 of the nodes")
+    }
+
+    @Test func `in an upgrade every stage of a node has its reasons`() throws {
+        var builder = ClusterBuilder()
+        builder.addControlPlane(version: Version("1.28"))
+        builder.addNode("w-1", version: Version("1.28"))
+        let target = try #require(Version("1.30"))
+        let campaign = PlanRequest(purpose: .upgrade(to: target))
+        let plan = campaignPlan(builder.cluster, MaintenancePolicy(maxOut: .count(2)), campaign)
+        let member = try #require(PlanExplainer(plan, on: builder.cluster).explain("cp-2"))
+        #expect(member.places.map(\.wave) == [2, 5])
+        #expect(
+            member.places[0].earlier.map(reason)
+                == ["control-plane: control-plane nodes leave one at a time, and cp-1 is out then"]
+        )
+        #expect(member.places[1].earlier.map(\.wave) == [3, 4])
+        #expect(reason(member.places[1].earlier[0]) == "version: it takes its nodes to v1.29, and cp-2 goes to v1.30")
+        let worker = alternatives(plan, builder.cluster, "w-1")
+        #expect(reason(worker.last) == "control-plane: control-plane node cp-3 is out then, and leaves alone")
+    }
+
+    @Test func `a node that is left out says what keeps it`() throws {
+        let cluster = Cluster.with(nodes: 2) { $0.addPod("debug", on: "w-1") }
+        let explanation = try #require(PlanExplainer(campaignPlan(cluster), on: cluster).explain("w-1"))
+        #expect(explanation.places.isEmpty)
+        #expect(explanation.findings.map(\.rule) == [.barePod])
+        #expect(explanation.passedOver == nil)
+    }
+
+    @Test(arguments: [
+        (PlanRequest(purpose: .service, skippedNodes: ["w-1"]), "the plan skips it"),
+        (
+            PlanRequest(purpose: .service, selector: LabelSelector(matchLabels: ["pool": "gpu"])),
+            "the plan's selector does not match its labels"
+        ),
+        (PlanRequest(purpose: .service, nodeNames: ["w-2"]), "the plan names its nodes, and not this one"),
+        (PlanRequest(purpose: .replace(node: "w-2", with: nil)), "the plan replaces w-2 only"),
+    ])
+    func `a node that is not chosen says why`(campaign: PlanRequest, why: String) {
+        let cluster = Cluster.with(nodes: 2)
+        var plan = plan([["w-2"]])
+        plan.campaign = campaign
+        #expect(PlanExplainer(plan, on: cluster).explain("w-1")?.passedOver == why)
+        #expect(PlanExplainer(plan, on: cluster).explain("w-2")?.passedOver == nil || why.contains("labels"))
+        #expect(PlanExplainer(plan, on: cluster).explain("w-9") == nil)
+    }
+}

@@ -1,0 +1,152 @@
+import ClusterModel
+import Testing
+
+@testable import Planning
+
+/// Findings of rules between pods, volumes and ports, each with its numbers, and of workloads that are down while pods move.
+@Suite struct PlannerInterPodRuleTests {
+    @Test func `as many replicas as nodes that keep apart leave none that could be replaced`() {
+        let finding =
+            "pod-anti-affinity w-1: shop/web-1 on w-1 must not stand beside pods that stand on 2 of the 2 other nodes it may "
+            + "run on, as shop/web-2 on w-2"
+        plan(of: 3, replacing: "w-1") {
+            $0.addWorkload("web", on: ["w-1", "w-2", "w-3"]) { $0.podAntiAffinity = [term("web", hostKey)] }
+        }.check([], [finding])
+    }
+
+    @Test func `pods that keep apart are told of from the other side too`() {
+        let plan = plan(of: 2, nodes: ["w-1"]) {
+            $0.addWorkload("loud", on: ["w-2"]) { $0.podAntiAffinity = [term("quiet", hostKey)] }
+            $0.addWorkload("quiet", on: ["w-1"])
+        }
+        #expect(plan.nodes(.podAntiAffinity) == ["w-1"])
+    }
+
+    @Test func `a pod follows what it needs, and both move in one wave`() {
+        let plan = plan(of: 3, nodes: ["w-1"]) {
+            $0.addWorkload("cache", on: ["w-1"])
+            $0.addWorkload("app", on: ["w-1"]) { $0.podAffinity = [term("cache", hostKey)] }
+        }
+        let moves = plan.waves.flatMap(\.moves)
+        #expect(moves.count == 2 && Set(moves.map(\.to)).count == 1)
+    }
+
+    @Test func `pods that need one another and a budget of one are a deadlock`() {
+        plan(of: 2, nodes: ["w-1"]) {
+            $0.addWorkload("pair", on: ["w-1", "w-1"]) { $0.podAffinity = [term("pair", hostKey)] }
+            $0.addBudget("pair", app: "pair", .maxUnavailable(.count(1)))
+        }.check([], ["budget-deadlock w-1", "budget-deadlock w-1"])
+    }
+
+    @Test func `a spread that every other node would break is named with its skew`() {
+        plan(of: 2) {
+            $0.addWorkload("web", on: ["w-1", "w-2"]) { $0.topologySpread = [evenly("web", over: hostKey)] }
+        }.check(["w-1", "w-2"], ["topology-spread w-1: a skew of 1 over \(hostKey)", "topology-spread w-2"])
+    }
+
+    @Test func `a port taken everywhere is named`() {
+        plan(of: 2, replacing: "w-1") {
+            $0.addWorkload("edge", on: ["w-1"]) { $0.hostPorts = [HostPort(port: 443)] }
+            let taken = HostPort(port: 443, address: "10.0.0.2")
+            $0.addWorkload("proxy", kind: "DaemonSet", on: ["w-2"]) { $0.hostPorts = [taken] }
+        }.check([], ["host-port w-1: binds port TCP 443"])
+    }
+
+    @Test func `pods that wait for a node and pods of Jobs are told of once`() {
+        plan(of: 2, nodes: ["w-1", "w-7"]) {
+            $0.addWorkload("batch", kind: "Job", on: ["w-1", "w-1"])
+            $0.addWorkload("web", on: ["w-1", "w-1"])
+            ($0["web-2"].node, $0["web-2"].phase) = (nil, .pending)
+        }.check(
+            ["w-1"],
+            [
+                "missing-node w-7", "job-running -: 2 pods, such as shop/batch-1, belong to Jobs",
+                "pending-pods -: 1 pod, shop/web-2, waits for a node",
+            ]
+        )
+    }
+
+    /// Neither steps of a workflow that end by themselves nor pods that wait for their node are told to keep a lower budget.
+    @Test(
+        arguments: [
+            (.maxUnavailable(.percent(100)), "", true), (.minAvailable(.count(0)), "", true),
+            (.maxUnavailable(.count(1)), "", false), (.minAvailable(.count(0)), "step", true),
+            (.minAvailable(.count(0)), "step that ends", false),
+            (.maxUnavailable(.count(2)), "waits", false),
+        ] as [(DisruptionBudget.Rule, String, Bool)]
+    )
+    func `a workload is down if its budget lets all pods leave their node at once`(
+        rule: DisruptionBudget.Rule,
+        state: String,
+        isDown: Bool
+    ) {
+        let plan = plan(of: 3, nodes: ["w-1"]) {
+            $0.addWorkload("web", kind: state.hasPrefix("step") ? "Workflow" : "Deployment", on: ["w-1", "w-1"]) {
+                $0.endsByItself = state == "step that ends"
+                if state == "waits" { $0.pin() }
+            }
+            $0.addBudget("web", app: "web", rule)
+        }
+        plan.check(["w-1"], isDown ? ["wide-budget -"] : [], without: isDown ? [] : [.wideBudget])
+        #expect(!state.isEmpty || plan.findings.count == (isDown ? 1 : 0), "nothing else is told")
+    }
+
+    @Test func `of two workloads under one budget, the one is told of which no pod stays`() {
+        plan(of: 3, nodes: ["w-1"]) {
+            $0.addWorkload("api", on: ["w-1", "w-2"])
+            $0.addWorkload("web", on: ["w-1", "w-1"])
+            $0.addBudget("all", app: "web", .maxUnavailable(.count(3)))
+            $0.budgets[0].selector = LabelSelector()
+        }.check(["w-1"], ["wide-budget -: all 2 pods of Deployment shop/web leave w-1 at once"])
+    }
+
+    /// The one on w-2 is told to go, as after a scale-down, and w-3 has no room.
+    @Test func `nobody moves beside a pod that is on its way out`() {
+        let plan = plan(of: 4, nodes: ["w-1"]) {
+            $0.addWorkload("cache", on: ["w-2", "w-3"], replicas: 1)
+            $0["cache-1"].terminating = true
+            $0.addWorkload("big", on: ["w-3"], cpu: 3000)
+            $0.addWorkload("app", on: ["w-1"]) { $0.podAffinity = [term("cache", hostKey)] }
+        }
+        #expect(plan.waves.flatMap(\.moves).allSatisfy { $0.to != "w-2" })
+    }
+
+    @Test func `what was odd in the snapshot is said, each sort once`() {
+        let lost = (1...3).map { SnapshotWarning.unknownNode(pod: shop("p-\($0)"), node: "w-9") }
+        let nodes = Cluster.with(nodes: 2).nodes
+        let cluster = Cluster(nodes: nodes, pods: [], notes: lost + [.duplicate(object: "Node w-1")])
+        let odd = plan(cluster, nodes: ["w-1"]).findings.filter { $0.rule == .oddObject }
+        #expect(odd.map(\.severity) == [.warning, .warning])
+        #expect(odd.first?.message == "Node w-1: is there twice, and differs: the later one counts")
+        #expect(odd.last?.message.hasPrefix("pod shop/p-1: its node w-9") == true)
+        #expect(odd.last?.message.hasSuffix("(and 2 more like it)") == true)
+    }
+
+    /// Two pods on w-1 that claim `data`; on w-2 there is no room for both.
+    private func database(_ volumes: [Volume], missing: Set<Cluster.ObjectKind> = []) -> Plan {
+        var scenario = PlacementScenario()
+        (scenario.volumes, scenario.missingKinds) = (volumes, missing)
+        scenario.builder.addWorkload("db", on: ["w-1", "w-1"]) { $0.claims = ["data"] }
+        scenario.builder.addWorkload("full", kind: "DaemonSet", on: ["w-2"], cpu: 3000)
+        return plan(scenario.cluster, defaultBudget: nil, nodes: ["w-1"])
+    }
+
+    @Test func `a claim that is missing is an obstacle where the snapshot would show it`() {
+        let shown = database([])
+        #expect(shown.obstacles.map(\.rule) == [.volume, .volume] && shown.finding(.missingKind) == nil)
+        #expect(shown.obstacles.first?.message.contains("claim shop/data does not exist") == true)
+        let hidden = database([], missing: [.volumes])
+        #expect(hidden.obstacles.isEmpty && hidden.findings.count { $0.rule == .missingKind } == 1)
+    }
+
+    @Test func `pods on one volume stay together, and a local one pins them`() {
+        let data = shop("data")
+        let moves = database([Volume(claim: data, binding: .bound(volume: "pv"), attachesToOneNode: true)])
+            .waves.flatMap(\.moves)
+        #expect(moves.count == 2)
+        #expect(Set(moves.map(\.to)).count == 1)
+        let local = Volume(claim: data, binding: .bound(volume: "pv"), nodeAffinity: [onHosts("w-1")], isLocal: true)
+        let finding = database([local]).finding(.volume)
+        #expect(finding?.message.contains("lies on w-1 itself, and none of 4 other nodes reaches it") == true)
+    }
+}

@@ -1,0 +1,58 @@
+import ClusterModel
+import Config
+import Planning
+import Testing
+
+@testable import EvenkeelCommands
+
+@Suite struct PlaybookRequirementCheckTests {
+    private static let upgrade = PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 36, patch: 2)))
+
+    private func cluster(_ version: String, _ system: String, isKubeadm: Bool = false) -> Cluster {
+        var node = Node(name: "a", allocatable: Resources())
+        (node.kubeletVersion, node.systemImage) = (Version(version), system)
+        var cluster = Cluster(nodes: [node])
+        cluster.evidence.isOfKubeadm = isKubeadm
+        return cluster
+    }
+
+    private func unmet(_ name: String, _ campaign: PlanRequest, _ cluster: Cluster) throws -> [String] {
+        let playbook = try #require(try PlaybookCatalog.playbook(named: name))
+        return try PlaybookRequirementCheck(campaign, in: cluster).findings(of: playbook).compactMap(\.subject)
+    }
+
+    @Test(arguments: [
+        ("k3s-upgrade", "1.35.1", "Debian GNU/Linux 12", ["distributions"]),
+        ("kernel-reboot", "1.35.1", "Debian GNU/Linux 12", ["purpose"]),
+        ("kubeadm-upgrade", "1.35.1", "Talos (v1.9.0)", ["distributions", "systems"]),
+        ("kubeadm-upgrade", "1.35.1", "Flatcar Container Linux by Kinvolk", ["systems"]),
+        ("kubeadm-upgrade", "1.35.1+rke2r1", "Ubuntu 24.04", ["distributions"]),
+        ("kubeadm-upgrade", "1.35.1", "openEuler 22.03", []), ("rke2-upgrade", "1.35.1+rke2r1", "Ubuntu 24.04", []),
+    ])
+    func `an upgrade is refused with a playbook for something else`(
+        name: String,
+        version: String,
+        system: String,
+        keys: [String]
+    ) throws {
+        #expect(try unmet(name, Self.upgrade, cluster(version, system)) == keys)
+    }
+
+    @Test func `a playbook for upgrades is refused in a maintenance`() throws {
+        #expect(
+            try unmet("kubeadm-upgrade", PlanRequest(purpose: .service), cluster("1.35.1", "Ubuntu")) == ["purpose"]
+        )
+    }
+
+    @Test func `the playbook that fits is named, and none where none is known to fit`() throws {
+        func suggestion(_ campaign: PlanRequest, _ cluster: Cluster) throws -> String? {
+            try PlaybookRequirementCheck(campaign, in: cluster).suggestion()
+        }
+        #expect(try suggestion(Self.upgrade, cluster("1.35.1", "Ubuntu", isKubeadm: true)) == "kubeadm-upgrade")
+        #expect(try suggestion(Self.upgrade, cluster("1.35.1+k3s1", "Ubuntu")) == "k3s-upgrade")
+        #expect(try suggestion(Self.upgrade, cluster("1.35.1", "Ubuntu")) == nil)
+        #expect(try suggestion(PlanRequest(purpose: .service), cluster("1.35.1", "Rocky Linux 9")) == "os-patch")
+        #expect(try suggestion(PlanRequest(purpose: .service), cluster("1.35.1", "Flatcar")) == "kernel-reboot")
+        #expect(try suggestion(PlanRequest(purpose: .service), cluster("1.35.1", "Talos (v1.9.0)")) == nil)
+    }
+}

@@ -1,0 +1,76 @@
+import ClusterModel
+import Testing
+
+@testable import Planning
+
+/// Workloads of one pod each that stand behind one Service, such as a quorum of three StatefulSets.
+struct ServiceGroupTests {
+    private static let name = "StatefulSet shop/a and 2 others"
+
+    /// Four nodes, and the pods of `a`, `b` and `c` on these.
+    ///
+    /// - Parameter pinned: they run on no other node.
+    private func quorum(on places: [String], pinned: Bool = false) -> Cluster {
+        let cluster = Cluster.with(nodes: 4) { builder in
+            for (name, place) in zip(["a", "b", "c"], places) {
+                builder.addWorkload(name, kind: "StatefulSet", on: [place]) { if pinned { $0.pin() } }
+            }
+        }
+        return cluster.withPartners
+    }
+
+    @Test func `they leave one after another, and a plan that takes them together is refused`() {
+        let cluster = quorum(on: ["w-1", "w-2", "w-3"])
+        var plan = plan(cluster, maxOut: 3, nodes: ["w-1", "w-2", "w-3"])
+        #expect(plan.waves.map(\.rounds) == [3])
+        let use = WaveDisruptionBudgetUsage(budget: Self.name, evictions: 3, allowed: 1, isDefault: true)
+        #expect(plan.waves.map(\.budgets) == [[use]])
+        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        plan.waves[0].rounds = 1
+        let claim = PlanViolation.budget(Self.name, evictions: 3, allowed: 1, rounds: 1, isDefault: true, wave: 1)
+        #expect(plan.brokenClaims(on: cluster).contains(claim))
+    }
+
+    @Test func `those that wait for their nodes are never away together`() {
+        let cluster = quorum(on: ["w-1", "w-2", "w-3"], pinned: true)
+        var plan = plan(cluster, maxOut: 4)
+        #expect(plan.nodes.count == 4)
+        #expect(plan.waves.allSatisfy { $0.moves.count < 2 })
+        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        let moves = [move("a-1", "w-1", "w-1"), move("b-1", "w-2", "w-2")]
+        plan.waves = [Wave(number: 1, rounds: 2, nodes: ["w-1", "w-2"], moves: moves)]
+        let claim = PlanViolation.move(shop("a-1"), .waitsBeside(shop("b-1")), wave: 1)
+        #expect(plan.brokenClaims(on: cluster).contains(claim))
+    }
+
+    @Test(arguments: [true, false]) func `a node with two of them can leave all the same`(pinned: Bool) {
+        let cluster = quorum(on: ["w-1", "w-1", "w-2"], pinned: pinned)
+        let plan = plan(cluster, nodes: ["w-1"])
+        #expect(plan.waves.map(\.rounds) == [2])
+        #expect(plan.obstacles.isEmpty)
+        #expect(plan.brokenClaims(on: cluster).isEmpty)
+    }
+
+    @Test func `nobody leaves while one is broken`() {
+        var cluster = quorum(on: ["w-1", "w-2", "w-3"])
+        var pod = cluster.pods[1]
+        pod.ready = false
+        cluster.apply(.pod(pod))
+        let plan = plan(cluster, maxOut: 4)
+        #expect(plan.nodes(.spentBudget).sorted() == ["w-1", "w-3"])
+        let finding = plan.finding(.spentBudget)
+        #expect(finding?.message.contains("default budget of \(Self.name), which serve together, (") == true)
+        let wait = "wait until shop/b-1 is Ready; repair it if it does not get there"
+        #expect(finding?.fix == wait)
+        #expect(plan.brokenClaims(on: cluster).isEmpty)
+    }
+
+    @Test func `one whose pod is gone is missed too`() {
+        let whole = quorum(on: ["w-1", "w-2", "w-3"])
+        let cluster = whole.withPods(whole.pods.filter { $0.id.name != "b-1" })
+        #expect(
+            PlanVerifier.DisruptionsAllowed(cluster: cluster, defaultBudget: .count(1)).limits.map(\.allowed) == [0]
+        )
+        #expect(Set(plan(cluster).nodes) == ["w-2", "w-4"])
+    }
+}

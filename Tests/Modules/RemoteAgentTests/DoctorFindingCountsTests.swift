@@ -1,0 +1,21 @@
+import Testing
+
+@testable import RemoteAgent
+
+/// What a site's report tells of the cluster's health.
+struct DoctorFindingCountsTests {
+    @Test func `findings are counted by their checks, and no name leaves the site`() {
+        let text = """
+            {"kind": "Diagnosis", "findings": [
+            {"check": "missing-pods", "severity": "broken", "subject": "shop/db", "message": "0 of 1", "fix": "start db"},
+            {"check": "unhealthy-pod", "severity": "warning", "subject": "shop/api-1", "message": "m", "fix": "f"},
+            {"check": "unhealthy-pod", "severity": "warning", "subject": "shop/api-2", "message": "m", "fix": "f"}]}
+            """
+        #expect(DoctorFindingCounts(text).lines == ["1 broken: missing-pods", "2 warnings: unhealthy-pod"])
+    }
+
+    @Test func `a cluster that is well has no findings, and a failed check has one`() {
+        #expect(DoctorFindingCounts(#"{"findings": []}"#).lines.isEmpty)
+        #expect(DoctorFindingCounts("").lines.count == 1)
+    }
+}

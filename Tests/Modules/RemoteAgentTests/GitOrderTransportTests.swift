@@ -1,0 +1,93 @@
+import Foundation
+import Subprocess
+import SystemPackage
+import TestSupport
+import Testing
+
+@testable import RemoteAgent
+
+/// A repository of somebody else, and a Git that may be killed.
+struct GitOrderTransportTests {
+    private static func with(_ script: String, _ body: (String, GitOrderTransport) async throws -> Void) async throws {
+        let begin =
+            "git init --quiet -b orders box && cd box && git config user.name kim && git config user.email kim@x\n"
+        try await inFolder { folder in
+            let made = try await Subprocess.run(
+                .path("/bin/sh"),
+                arguments: ["-ec", begin + script + "\ngit add . && git commit --quiet -m orders"],
+                workingDirectory: FilePath(folder),
+                output: .discarded,
+                error: .string(limit: 1 << 16)
+            )
+            try #require(made.terminationStatus.isSuccess, "\(made.standardError)")
+            try await body(
+                folder,
+                GitOrderTransport(url: "\(folder)/box", branch: "orders", reports: nil, folder: "\(folder)/own")
+            )
+        }
+    }
+
+    @Test func `a repository that is too big is not fetched to its end, and leaves nothing behind`() async throws {
+        try await Self.with("echo order > 1.order; head -c 3000000 /dev/urandom > big") { folder, courier in
+            var courier = courier
+            courier.largest = 1 << 20
+            await #expect(throws: (any Error).self) { try await courier.orders() }
+            try FileManager.default.removeItem(atPath: "\(folder)/box")
+            await #expect(throws: (any Error).self) { try await courier.orders() }
+            let left = try FileManager.default.subpathsOfDirectory(atPath: "\(folder)/own")
+            #expect(!left.contains { $0.contains("tmp_") }, "\(left)")
+        }
+    }
+
+    @Test func `locks of a Git that was killed hold nobody up`() async throws {
+        let locks = "mkdir -p ../own/refs/heads; touch ../own/config.lock ../own/refs/heads/orders.lock"
+        try await Self.with("echo order > 1.order; \(locks)") { _, courier async throws in
+            #expect(try await courier.orders().map(\.name) == ["1.order"])
+        }
+    }
+
+    /// Wants a login, and writes down the arguments of all processes at each request.
+    private static let server = """
+        read -r request
+        while read -r line && test "$line" != "$(printf '\\r')"; do
+            case $line in "Authorization: Basic $LOGIN"*) isKnown=yes ;; esac
+        done
+        cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' ' >>"$SEEN"
+        if test "$isKnown"; then
+            printf 'HTTP/1.0 200 OK\\r\\n\\r\\n%040d\\trefs/heads/other\\n' 1
+        else
+            printf 'HTTP/1.0 401 No\\r\\nWWW-Authenticate: Basic realm="x"\\r\\n\\r\\n'
+        fi
+        """
+
+    @Test(arguments: [("kim:s3%20cret", "kim:s3 cret"), ("token-s3cret", "token-s3cret:")])
+    func `a password or token in the URL reaches the server, and stands in no process's arguments`(
+        written: String,
+        login: String
+    ) async throws {
+        try await inFolder { folder in
+            try Data(Self.server.utf8).write(to: URL(fileURLWithPath: "\(folder)/server"))
+            let port = FreePort.take()
+            _ = try await Subprocess.run(
+                .name("socat"),
+                arguments: [
+                    "-d", "-d", "TCP-LISTEN:\(port),bind=127.0.0.1,fork,reuseaddr", "EXEC:sh \(folder)/server",
+                ],
+                environment: .inherit.updating([
+                    "SEEN": "\(folder)/seen", "LOGIN": Data(login.utf8).base64EncodedString(),
+                ]),
+                input: .none,
+                output: .discarded,
+                error: .sequence
+            ) { socat in
+                for try await line in socat.standardError.strings() where line.contains("listening on") { break }
+                let url = "http://\(written)@127.0.0.1:\(port)/box.git"
+                let courier = GitOrderTransport(url: url, branch: "orders", reports: nil, folder: "\(folder)/own")
+                #expect(try await courier.orders().isEmpty)
+                try socat.send(signal: .terminate)
+            }
+            let seen = try String(contentsOfFile: "\(folder)/seen", encoding: .utf8)
+            #expect(seen.contains("ls-remote") && !seen.contains("cret@") && !seen.contains("s3cret"), "\(seen)")
+        }
+    }
+}

@@ -1,0 +1,133 @@
+import ClusterModel
+import Foundation
+import Reporting
+import TestSupport
+import Testing
+
+@testable import RemoteAgent
+
+/// What a vendor sees of all sites.
+struct SiteStatusTests {
+    private static let now = Instant(milliseconds: 1_797_700_000_000)
+
+    private static func report(_ site: String, _ number: Int, ago seconds: Int = 0, serial: Int = 7) -> SiteReport {
+        let at = now + .seconds(-seconds)
+        return SiteReport(
+            site: site,
+            number: number,
+            at: at,
+            release: "1.2.3",
+            clusterName: "c",
+            identity: "i",
+            serial: serial
+        )
+    }
+
+    /// One of each kind: silent, refusing, waiting, below its objective, and well.
+    private static var reports: [SiteReport] {
+        var refused = report("refusing", 1, ago: 300)
+        refused.refusals = [.init(order: "8.order", reason: "has expired")]
+        var waiting = report("waiting", 4)
+        waiting.unsigned = [.init(order: "9.order", reason: "1 of 2 people have signed it")]
+        waiting.run = .init(run: "run-2", state: "running", reason: "waits for a person", nodesDone: 1, nodesTotal: 4)
+        var before = report("waiting", 3, ago: 300)
+        before.run = .init(run: "run-1", state: "finished", reason: nil, nodesDone: 4, nodesTotal: 4)
+        var below = report("below", 1)
+        below.service = .init(
+            at: now,
+            availability: 0.9991,
+            objectives: [
+                .init(target: 0.999, availability: 0.9999, kept: true),
+                .init(target: 0.9995, availability: 0.999, kept: false),
+            ]
+        )
+        return [report("silent", 1, ago: 9000), refused, report("refusing", 2), before, waiting, below]
+    }
+
+    private static let entries = SiteStatus.all(reports, now: now)
+
+    @Test func `a refused order is shown until a later one is taken`() throws {
+        func troubles(_ reports: [SiteReport]) -> [String]? { SiteStatus(reports, now: Self.now)?.troubles }
+        let refusing = Self.reports.filter { $0.site == "refusing" }
+        #expect(troubles(refusing) == ["8.order: has expired"])
+        #expect(troubles(refusing + [Self.report("refusing", 3, serial: 9)]) == [])
+    }
+
+    @Test func `the last report is the newest, also where the agent has lost its count, or its clock was ahead`() throws
+    {
+        let reports = [
+            Self.report("again", 90, ago: 600, serial: 3), Self.report("again", 91, ago: -9000, serial: 4),
+            Self.report("again", 1, ago: 60, serial: 5),
+        ]
+        #expect(SiteStatus(reports, now: Self.now)?.serial == 5)
+    }
+
+    @Test(arguments: [("aborted", 0), ("aborted", 2), ("running", 2)])
+    func `nodes that a run has left cordoned are a trouble`(state: String, cordoned: Int) {
+        var report = Self.report("left", 1)
+        report.run = .init(run: "run-1", state: state, reason: nil, nodesDone: 1, nodesTotal: 4)
+        report.run?.nodesCordoned = cordoned
+        let isTrouble = state == "aborted" && cordoned > 0
+        #expect(
+            SiteStatus([report], now: Self.now)?.troubles
+                == (isTrouble ? ["run-1 has left 2 nodes cordoned"] : [])
+        )
+    }
+
+    /// There are no snapshots of ECS, for example, and nobody can change that.
+    @Test func `a note is shown, and the site is good all the same`() throws {
+        var report = Self.report("ecs", 1, ago: 300)
+        report.notes = ["no snapshot"]
+        let entry = try #require(SiteStatus([report, Self.report("ecs", 2)], now: Self.now))
+        #expect(entry.notes == ["no snapshot"] && entry.troubles.isEmpty && entry.waiting.isEmpty)
+        let text = SitesTableRenderer([entry], now: Self.now).text(width: 200, color: false)
+        #expect(text.contains("ecs: no snapshot") && text.contains("good") && !text.contains("needs you"), "\(text)")
+        #expect(SitesHTMLRenderer([entry], now: Self.now).text.contains("no snapshot"))
+    }
+
+    @Test func `a site shows what waits, and its last runs, the newest first`() throws {
+        let entry = try #require(Self.entries.first { $0.site == "waiting" })
+        #expect(entry.waiting == ["9.order: 1 of 2 people have signed it", "run-2: waits for a person"])
+        #expect(entry.runs.map(\.run) == ["run-2", "run-1"])
+        #expect(entry.troubles.isEmpty)
+    }
+
+    @Test func `sites that need a person come first, in the table and on the page, in English and Korean`() throws {
+        let order = ["below", "refusing", "silent", "waiting"]
+        for text in [SitesTableRenderer(Self.entries, now: Self.now).text(width: 200, color: false)]
+            + ReportLanguage.allCases.map({ SitesHTMLRenderer(Self.entries, now: Self.now, language: $0).text })
+        {
+            let places = try order.map { try #require(text.firstRange(of: $0)).lowerBound }
+            #expect(places == places.sorted(), "\(text)")
+        }
+        let page = SitesHTMLRenderer(Self.entries, now: Self.now).text
+        #expect(page.contains("<span class=\"name\">Need you</span><span class=\"value\"><span class=\"bad\">3</span>"))
+        let korean = SitesHTMLRenderer(Self.entries, now: Self.now, language: .ko).text
+        #expect(
+            UntranslatedWordFinder.english(
+                in: korean,
+                names: ["order", "has", "expired", "run", "waits", "for", "person"]
+            ).isEmpty
+        )
+    }
+
+    /// The facts that every form must have.
+    private static let facts = ["1.2.3", "has expired", "1 of 2 people", "waits for a person", "finished", "silent"]
+
+    @Test func `the table, the page and the JSON have the same facts`() throws {
+        let text = SitesTableRenderer(Self.entries, now: Self.now).text(width: 400, color: false)
+        let page = SitesHTMLRenderer(Self.entries, now: Self.now).text
+        let json = String(decoding: try JSONEncoder().encode(Self.entries), as: UTF8.self)
+        for fact in Self.facts where fact != "finished" { #expect(text.contains(fact), "\(fact)\n\(text)") }
+        for fact in Self.facts { #expect(page.contains(fact) && json.contains(fact), "\(fact)\n\(page)") }
+        #expect(text.contains("99.91 %") && text.contains("1 of 2 kept"), "\(text)")
+        #expect(page.contains("99.91 %") && page.contains("99.9 % of") && page.contains("99.95 %"), "\(page)")
+    }
+
+    @Test func `the page needs nothing else, and takes no markup from a report`() throws {
+        var odd = Self.report("<script>alert(1)</script>", 1)
+        odd.refusals = [.init(order: "\"><img src=x>", reason: "&")]
+        let page = SitesHTMLRenderer(SiteStatus.all([odd], now: Self.now), now: Self.now).text
+        #expect(!page.contains("<script") && !page.contains("<img") && !page.contains("://"))
+    }
+}

@@ -1,0 +1,21 @@
+import Foundation
+import Support
+import Testing
+
+struct UserOutputFileTests {
+    @Test func `what a link leads to is replaced, and the link stays`() async throws {
+        try await inFolder { folder in
+            let (file, link) = ("\(folder)/file", "\(folder)/link")
+            try UserOutputFile(file).write(Data("old".utf8))
+            try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: "file")
+            try UserOutputFile(link).write(Data("new".utf8))
+            #expect(FileManager.default.contents(atPath: file) == Data("new".utf8))
+            #expect(try FileManager.default.destinationOfSymbolicLink(atPath: link) == "file")
+        }
+    }
+
+    @Test func `a device is written to and never replaced`() throws {
+        #expect(UserOutputFile("/dev/null").place == nil)
+        try UserOutputFile("/dev/null").write(Data("gone".utf8))
+    }
+}

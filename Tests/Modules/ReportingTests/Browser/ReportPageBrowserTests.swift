@@ -1,0 +1,124 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import Reporting
+
+/// The page in the hands of a browser, as a customer opens it; with `make conformance`.
+@Suite(.serialized, .enabled(if: HeadlessBrowser.isWanted, "make conformance installs the browser"))
+struct ReportPageBrowserTests {
+    private static let languages = [ReportLanguage.en, .ko]
+
+    @Test(arguments: languages) func `the page complains of nothing and asks nobody for anything`(
+        language: ReportLanguage
+    ) throws {
+        try Self.browse(language: language) { browser in
+            #expect(browser.complaints.isEmpty)
+            #expect(browser.requests.isEmpty)
+        }
+    }
+
+    @Test(arguments: languages) func `every number on the page is the JSON's`(language: ReportLanguage) throws {
+        try Self.browse(language: language) { browser in
+            let complaints = try #require(try browser.evaluate(PageAuditScripts.numbers) as? [String])
+            #expect(complaints.isEmpty)
+            let count = try browser.evaluate("document.querySelectorAll('data').length") as? Int
+            #expect(count ?? 0 > 40)
+        }
+    }
+
+    @Test(arguments: languages) func `everybody can read it, on a phone, a screen and paper, by day and by night`(
+        language: ReportLanguage
+    ) throws {
+        try Self.browse(language: language) { browser in
+            for look in DisplayMode.all + [DisplayMode(name: "phone", width: 360)] {
+                try look.show(in: browser)
+                let complaints = try #require(try browser.evaluate(PageAuditScripts.accessibility) as? [String])
+                #expect(complaints.isEmpty, "\(look.name)")
+            }
+        }
+    }
+
+    @Test func `a long night can be read as well`() throws {
+        try Self.browse(LargeRunFixture.report) { browser in
+            for look in [
+                DisplayMode(name: "phone", width: 390), DisplayMode(name: "paper", width: 688, isOnPaper: true),
+            ] {
+                try look.show(in: browser)
+                for audit in [PageAuditScripts.numbers, PageAuditScripts.accessibility] {
+                    #expect(try #require(try browser.evaluate(audit) as? [String]).isEmpty, "\(look.name)")
+                }
+            }
+        }
+    }
+
+    @Test func `the keyboard skips to the content and reaches whatever scrolls`() throws {
+        try Self.browse(language: .en) { browser in
+            try browser.show(width: 500)
+            try browser.press("Tab")
+            try Self.expectFocus(on: "skip", in: browser)
+            try browser.press("Enter")
+            #expect(try browser.evaluate("location.hash") as? String == "#content")
+            let boxes = try browser.evaluate("document.querySelectorAll('.scroll').length") as? Int ?? 0
+            for _ in 0..<boxes {
+                try browser.press("Tab")
+                try Self.expectFocus(on: "scroll", in: browser)
+            }
+        }
+    }
+
+    /// The recorded pictures were looked at by a person before they were put there.
+    @Test(arguments: DisplayMode.all) func `the page looks as recorded`(look: DisplayMode) throws {
+        try Self.browse(language: look.language) { browser in
+            try look.show(in: browser)
+            let picture = try browser.picture()
+            let file = Project.file("Tests/Modules/ReportingTests/Golden/page-\(look.name).png")
+            if ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] == "1" {
+                try picture.write(to: file)
+                Issue.record("recorded \(file.lastPathComponent): look at it")
+                return
+            }
+            let golden = try Data(contentsOf: file).base64EncodedString()
+            // The page itself lets no script fetch anything.
+            try browser.open("<!doctype html><title>-</title>")
+            let difference = PageAuditScripts.difference(golden, picture.base64EncodedString())
+            #expect(try browser.evaluate(difference) as? Double ?? 1 < 0.02)
+        }
+    }
+
+    private static func expectFocus(on style: String, in browser: HeadlessBrowser) throws {
+        let focus = try #require(try browser.evaluate(PageAuditScripts.focus) as? [Any])
+        let (styles, isSeen) = (focus[0] as? String ?? "", focus[1] as? Bool)
+        #expect(styles.contains(style) && isSeen == true)
+    }
+
+    private static func browse(
+        _ report: PeriodReport = PeriodFixture.whole,
+        language: ReportLanguage = .en,
+        _ body: (HeadlessBrowser) throws -> Void
+    ) throws {
+        let browser = try HeadlessBrowser()
+        defer { browser.close() }
+        try browser.open(HTMLReportPage.render(report, language: language))
+        try body(browser)
+    }
+}
+
+/// A way in which somebody looks at the page.
+struct DisplayMode: Sendable, CustomTestStringConvertible {
+    static let all = [
+        DisplayMode(name: "light"), DisplayMode(name: "dark", isDark: true), DisplayMode(name: "korean", language: .ko),
+        // A4 without its margins.
+        DisplayMode(name: "paper", width: 688, isOnPaper: true),
+    ]
+
+    var name: String
+    var language = ReportLanguage.en
+    var width = 1100
+    var isDark = false
+    var isOnPaper = false
+
+    var testDescription: String { name }
+
+    func show(in browser: HeadlessBrowser) throws { try browser.show(width: width, dark: isDark, onPaper: isOnPaper) }
+}

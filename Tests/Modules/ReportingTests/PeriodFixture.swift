@@ -1,0 +1,140 @@
+import Availability
+import ClusterModel
+import Foundation
+import Reporting
+
+/// A period around the second zero of a `Story`.
+enum PeriodFixture {
+    /// A watcher that looked all the day but for two hours, and saw an outage at night besides the run's.
+    static var watch: RecordedClusterHealth {
+        var watch = RecordedClusterHealth(
+            [.web: .steps((-50_000, 3, 3), (-30_000, 0, 3), (-29_970, 3, 3)), .database: .steps((-50_000, 1, 1))],
+            nodes: [
+                "w-1": .steps((-50_000, 1, 1), (5000, 0, 1), (5090, 1, 1)),
+                "worker-2": .steps((-50_000, 1, 1), (70, 0, 1), (100, 1, 1)),
+            ]
+        ).seen(in: .seconds(-43_200, -20_000), .seconds(-12_800, 43_200))
+        watch.zones = ["w-1": "a", "worker-2": "b"]
+        return watch
+    }
+
+    /// A web server that was looked at from the run's begin on, and a Prometheus that knew the database.
+    static let probes: [ProbeRecord] = {
+        var looks = ProbeResultCounts(start: TestJournal.at(0))
+        for index in 0..<2000 { looks.count(.good(.microseconds(900 + index * 3))) }
+        for _ in 0..<14 { looks.count(.failed) }
+        looks.count(.missed)
+        let address = "https://shop.internal/healthz"
+        let web = ProbeID(workload: "shop/web", name: address, source: "http", interval: .milliseconds(500))
+        let down = ProbeUpOrDownPeriod(
+            start: TestJournal.at(30),
+            end: TestJournal.at(37),
+            isUp: false,
+            lead: .milliseconds(500)
+        )
+        let database = ProbeID(workload: "data/postgres", name: "up", source: "prometheus", interval: .seconds(15))
+        return [
+            ProbeRecord(web, sources: [[.up(1, 30), down, .up(37, 400), .up(410, 1020)]], looks: looks),
+            ProbeRecord(database, sources: [[.up(-3600, 7200)]]),
+        ]
+    }()
+
+    static let objective = NamedObjective("shop", 0.9995, over: 86_400)
+    static let whole = report(about: .everything)
+
+    static func report(about focus: ReportScope) -> PeriodReport {
+        PeriodReport([ReportGoldenTests.felt], watch: watch, about: focus, objectives: [objective])
+    }
+}
+
+extension PeriodReport {
+    init(
+        _ stories: [TestJournal] = [],
+        watch: RecordedClusterHealth = RecordedClusterHealth(),
+        probes: [ProbeRecord] = PeriodFixture.probes,
+        on period: Interval = .day,
+        now: Double = 43_200,
+        about focus: ReportScope = .everything,
+        objectives: [NamedObjective] = []
+    ) {
+        let runs = stories.map(\.entry)
+        self = AvailabilityHistory(
+            cluster: "customer-a",
+            watch: watch,
+            probes: probes,
+            runs: runs,
+            now: TestJournal.at(now)
+        )
+        .report(on: ReportPeriod(period, name: "that day", zone: .gmt), about: focus, objectives: objectives)
+    }
+
+    var table: String { PeriodTextRenderer.render(self, width: 120, color: false) }
+
+    func page(in language: ReportLanguage = .en) -> String { HTMLReportPage.render(self, language: language) }
+
+    func workload(_ id: WorkloadID) -> Workload? {
+        workloads.first { $0.kind == id.kind && $0.workload == "\(id.namespace)/\(id.name)" }
+    }
+
+    func node(_ name: String = "w-1") -> Node? { nodes.first { $0.node == name } }
+}
+
+extension PeriodReport.AvailabilityStatistics {
+    /// Its seconds down.
+    var plannedAndNot: [Double] { [secondsDownPlanned, secondsDownUnplanned] }
+}
+
+extension Interval {
+    static let day = seconds(-43_200, 43_200)
+
+    static func seconds(_ start: Double, _ end: Double) -> Interval {
+        Interval(from: TestJournal.at(start), to: TestJournal.at(end))
+    }
+}
+
+extension HealthTimeline {
+    /// From which second on how many are healthy, and how many wanted.
+    static func steps(_ steps: [(Double, Int, Int)]) -> HealthTimeline {
+        HealthTimeline(steps.map { Step(at: TestJournal.at($0.0), healthy: $0.1, wanted: $0.2) })
+    }
+
+    static func steps(_ steps: (Double, Int, Int)...) -> HealthTimeline { .steps(steps) }
+
+    /// Nobody has seen it from this second on.
+    func lost(at second: Double) -> HealthTimeline {
+        HealthTimeline(steps + [Step(at: TestJournal.at(second), healthy: 0, wanted: 0, observed: false)])
+    }
+}
+
+extension RecordedClusterHealth {
+    /// Of a watcher that looked all the day.
+    init(_ workloads: [WorkloadID: HealthTimeline], nodes: [String: HealthTimeline] = [:]) {
+        self.init()
+        (spans, self.workloads, self.nodes) = ([.day], workloads, nodes)
+    }
+
+    /// Of one that looked at these times only.
+    func seen(in spans: Interval...) -> RecordedClusterHealth {
+        var watch = RecordedClusterHealth(workloads.mapValues { $0.seen(in: spans) })
+        (watch.nodes, watch.spans) = (nodes.mapValues { $0.seen(in: spans) }, spans)
+        return watch
+    }
+}
+
+extension ProbeUpOrDownPeriod {
+    static func up(_ start: Double, _ end: Double) -> ProbeUpOrDownPeriod {
+        ProbeUpOrDownPeriod(start: TestJournal.at(start), end: TestJournal.at(end), isUp: true, lead: .zero)
+    }
+}
+
+extension NamedObjective {
+    /// For all workloads of a namespace, over so many seconds.
+    init(_ namespace: String, _ availability: Double, over window: Int, countsPlanned: Bool = true) {
+        let objective = AvailabilityObjective(
+            availability: availability,
+            window: .seconds(window),
+            countsPlanned: countsPlanned
+        )
+        self.init(name: "\(namespace)/*", objective: objective) { $0.namespace == namespace }
+    }
+}

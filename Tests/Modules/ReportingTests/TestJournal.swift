@@ -1,0 +1,166 @@
+import Availability
+import ClusterModel
+import Foundation
+import Planning
+import Reporting
+import Rollout
+
+/// A run's journal, written second by second.
+struct TestJournal {
+    /// Events by their second.
+    typealias TimedEvents = KeyValuePairs<Double, RunEvent>
+    /// How many pods are healthy from which second on; nil where nobody looks.
+    typealias HealthyPodCounts = KeyValuePairs<Double, Int?>
+
+    var run = RunRecord(
+        id: "r-1",
+        startedAt: TestJournal.at(0),
+        startedBy: "ops@bastion",
+        cluster: "customer-a",
+        plan: ""
+    )
+    var plan: Plan
+    var events: [RecordedEvent] = []
+    var samples: [RunHealthSample] = []
+    var evictionRequests: [EvictionRequest] = []
+    var isAtWork = true
+
+    init(waves: [[String]] = [["w-1"]], _ script: TimedEvents = [:]) {
+        plan = Plan(waves.enumerated().map { Wave(number: $0 + 1, rounds: 1, nodes: $1, moves: []) })
+        add(script)
+    }
+
+    static func at(_ seconds: Double) -> Instant {
+        Instant(milliseconds: 1_764_000_000_000 + Int64((seconds * 1000).rounded()))
+    }
+
+    mutating func add(_ script: TimedEvents) { events += script.map { RecordedEvent(at: Self.at($0), event: $1) } }
+
+    mutating func workload(_ id: WorkloadID, of wanted: Int, _ health: HealthyPodCounts) {
+        var last = 0
+        for (second, healthy) in health {
+            last = healthy ?? last
+            let (at, seen) = (Self.at(second), healthy != nil)
+            samples.append(
+                RunHealthSample(at: at, subject: .workload(id), healthy: last, wanted: wanted, observed: seen)
+            )
+        }
+    }
+
+    mutating func budget(_ id: BudgetID, over ids: [WorkloadID], of wanted: Int, _ health: KeyValuePairs<Double, Int>) {
+        samples += health.map {
+            RunHealthSample(at: Self.at($0), subject: .budget(id), healthy: $1, wanted: wanted, workloads: ids)
+        }
+    }
+
+    /// Cordoned at `start`, drained after 10 s, serviced for 30 s, back 2 s later.
+    mutating func service(_ node: String = "w-1", from start: Double) {
+        add([start: .cordoned(node: node), start + 10: .drained(node: node), start + 20: .step("kernel", on: node)])
+        add([start + 40: .verified(node: node), start + 42: .uncordoned(node: node)])
+    }
+
+    var entry: AvailabilityHistory.RunEntry {
+        var entry = AvailabilityHistory.RunEntry(run: run, plan: plan, events: events, samples: samples)
+        entry.isAtWork = isAtWork
+        entry.evictionRequests = evictionRequests
+        return entry
+    }
+
+    func report(now: Double = 1000, watch: RecordedClusterHealth = RecordedClusterHealth()) -> SingleRunReport {
+        let now = Self.at(now)
+        return SingleRunReport(
+            run: run,
+            plan: plan,
+            events: events,
+            samples: samples,
+            watch: watch,
+            now: now,
+            isAtWork: isAtWork
+        )
+    }
+
+    /// As `evenkeel report` prints it.
+    func text(now: Double = 1000, width: Int = 100, color: Bool = false) -> String {
+        PeriodTextRenderer.render(
+            RunReportBuilder(entry, now: Self.at(now)).period(in: .gmt),
+            width: width,
+            color: color
+        )
+    }
+}
+
+/// Of the first wave, and of the node `w-1` where no other is named.
+extension RunEvent {
+    static let admission = RunEvent.waveAdmitted(wave: 1, healthy: [])
+    static let cordon = RunEvent.cordoned(node: "w-1")
+    static let drain = RunEvent.drained(node: "w-1")
+    static let verification = RunEvent.verified(node: "w-1")
+    static let uncordon = RunEvent.uncordoned(node: "w-1")
+    static let waveEnd = RunEvent.waveFinished(wave: 1)
+    static let failure = RunEvent.nodeFailed(node: "w-1", phase: .draining, reason: "late")
+    static let halt = RunEvent.halted(reason: "late")
+    static let haltAsAsked = RunEvent.halted(reason: "interrupted")
+
+    static func step(_ name: String, _ index: Int = 0, on node: String = "w-1") -> RunEvent {
+        .stepFinished(node: node, step: index, report: StepReport(name: name, outcome: .done))
+    }
+
+    static func eviction(of pod: String, uid: String? = nil, from node: String = "w-1") -> RunEvent {
+        .evictionAdmitted(node: node, pod: PodID(namespace: "shop", name: pod), uid: uid ?? pod)
+    }
+
+    static func refusal(of pod: String, from node: String = "w-1") -> RunEvent {
+        let id = PodID(namespace: "shop", name: pod)
+        return .evictionRefused(
+            node: node,
+            pod: id,
+            uid: pod,
+            reason: "shop/web allows none",
+            retryAt: TestJournal.at(3)
+        )
+    }
+
+    static func end(of pod: String, uid: String? = nil) -> RunEvent {
+        .podGone(node: "w-1", pod: PodID(namespace: "shop", name: pod), uid: uid ?? pod)
+    }
+}
+
+extension WorkloadID {
+    static let web = deployment("web")
+    static let database = WorkloadID(kind: "StatefulSet", namespace: "shop", name: "db")
+    static let agent = WorkloadID(kind: "DaemonSet", namespace: "shop", name: "agent")
+
+    static func deployment(_ name: String, in namespace: String = "shop") -> WorkloadID {
+        WorkloadID(kind: "Deployment", namespace: namespace, name: name)
+    }
+}
+
+extension BudgetID {
+    static let web = BudgetID(namespace: "shop", name: "web")
+}
+
+extension PlanRequest {
+    static let handDrain = PlanRequest(purpose: .replace(node: "w-1", with: nil), awaitsUncordon: true)
+}
+
+extension Plan {
+    init(_ waves: [Wave], of campaign: PlanRequest = PlanRequest(purpose: .service)) {
+        let (start, bounds) = (TestJournal.at(-60), PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 0))
+        self.init(
+            campaign: campaign,
+            policy: MaintenancePolicy(),
+            createdAt: start,
+            waves: waves,
+            findings: [],
+            bounds: bounds
+        )
+    }
+}
+
+extension SingleRunReport {
+    func node(_ name: String = "w-1") -> Node? { nodes.first { $0.node == name } }
+
+    func workload(_ id: WorkloadID) -> Workload? {
+        workloads.first { $0.kind == id.kind && $0.workload == "\(id.namespace)/\(id.name)" }
+    }
+}

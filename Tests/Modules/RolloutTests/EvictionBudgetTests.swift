@@ -1,0 +1,186 @@
+import ClusterModel
+import Planning
+import Rollout
+import Testing
+
+/// Which pods are asked to leave under budgets, waivers, and the policy's own limits.
+struct EvictionBudgetTests {
+    // MARK: Budgets and their waivers
+
+    private func budget(_ name: String, of labels: Labels, keeping pods: Int) -> DisruptionBudget {
+        let id = BudgetID(namespace: "shop", name: name)
+        return DisruptionBudget(id: id, selector: LabelSelector(matchLabels: labels), rule: .minAvailable(.count(pods)))
+    }
+
+    /// Both pods stand on the node, and their budget keeps both.
+    private func stuck(_ waivers: [Waiver]) -> StateMachineHarness {
+        StateMachineHarness(pods: .web(on: "a", "a")) { $0.waivers = waivers }
+            .begun { $0.budgets = [budget("web", of: ["app": "web"], keeping: 2)] }
+    }
+
+    @Test func `past a waived budget one pod is deleted, and the next only once its replacement is there`() {
+        var machine = stuck([.agreed(.impossibleBudget, "shop/web")])
+        let waiver = "impossible-budget of shop/web is waived: agreed"
+        machine.rollout.take(.recorded(.cordoned(node: "a")), at: machine.now)
+        // Every request gets a no, until a minute later, when the operators had their time.
+        var effects = machine.look()
+        while case .evict(_, _, let pod)? = effects.first {
+            effects = machine.record(.refused(pod, until: machine.now + .seconds(5)))
+        }
+        #expect(machine.look(after: .seconds(60)) == [.delete(node: "a", pod: .shop("p"), uid: "p", waiver: waiver)])
+        #expect(machine.record(.deletionAdmitted(node: "a", pod: .shop("p"), uid: "p", waiver: waiver)).isEmpty)
+        machine.pods.removeFirst()
+        #expect(machine.look() == [.record(.gone("p"))])
+        #expect(machine.record(.gone("p")).isEmpty)
+        machine.pods.append(.named("r", on: "b"))
+        #expect(machine.look() == [.delete(node: "a", pod: .shop("q"), uid: "q", waiver: waiver)])
+    }
+
+    @Test(arguments: [
+        [], [Waiver.agreed(.impossibleBudget, "shop/other")], [.agreed(.impossibleBudget, "shop/web", for: .zero)],
+    ])
+    func `without a valid waiver of its own a budget is never passed: the API server is asked`(waivers: [Waiver]) {
+        var machine = stuck(waivers)
+        #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p"), .eviction(of: "q")])
+    }
+
+    @Test(arguments: [(0, true, 0), (1, true, 1), (2, true, 1), (1, false, 0)])
+    func `no pod is asked for before its controller has counted it as spare`(free: Int, isCurrent: Bool, asked: Int) {
+        var counted = budget("web", of: ["app": "web"], keeping: 1)
+        counted.status = .init(disruptionsAllowed: free, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2)
+        counted.status?.isCurrent = isCurrent
+        var machine = StateMachineHarness(pods: .web(on: "a", "a")).begun { $0.budgets = [counted] }
+        #expect(machine.record(.cordoned(node: "a")).count == asked)
+    }
+
+    // MARK: Operators
+
+    /// One pod that is all its budget keeps, beside one without a budget.
+    private func guarded(waivers: [Waiver] = []) -> StateMachineHarness {
+        let primary = Pod.named("db-0", on: "a", of: .shop("StatefulSet", "db")) { $0.labels = ["role": "primary"] }
+        return StateMachineHarness(pods: [primary] + .web(on: "a", "b")) {
+            ($0.waivers, $0.defaultBudget) = (waivers, nil)
+        }
+        .begun { $0.budgets = [budget("db", of: ["role": "primary"], keeping: 1)] }
+    }
+
+    @Test func `the operator of a primary is asked once the others have left, and asked again`() {
+        var machine = guarded()
+        #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
+        machine.record(.evicted("p"))
+        machine.pods[1] = .named("r", on: "b")
+        machine.look()
+        #expect(machine.record(.gone("p")) == [.eviction(of: "db-0")])
+        #expect(machine.record(.refused("db-0", until: machine.now + .seconds(5))).isEmpty)
+        #expect(machine.look(after: .seconds(4)).isEmpty)
+        #expect(machine.look(after: .seconds(1)) == [.eviction(of: "db-0")])
+    }
+
+    @Test func `a waived pod is asked for first, and deleted once its operator had a minute`() {
+        var machine = guarded(waivers: [.agreed(.impossibleBudget, "shop/db")])
+        machine.pods.remove(at: 1)
+        machine.look()
+        #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "db-0")])
+        #expect(machine.record(.refused("db-0", until: machine.now + .seconds(5))).isEmpty)
+        #expect(machine.look(after: .seconds(59)) == [.eviction(of: "db-0")])
+        #expect(machine.record(.refused("db-0", until: machine.now + .seconds(1))).isEmpty)
+        let why = "impossible-budget of shop/db is waived: agreed"
+        #expect(machine.look(after: .seconds(1)) == [.delete(node: "a", pod: .shop("db-0"), uid: "db-0", waiver: why)])
+    }
+
+    // MARK: The policy's limits
+
+    @Test func `no more pods leave at once than the policy lets`() {
+        let pods: [Pod] = ["p", "q", "r", "s"].map { .named($0, on: "a") }
+        var machine = StateMachineHarness(pods: pods) { ($0.defaultBudget, $0.podsAtOnce) = (nil, 2) }.begun()
+        #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p"), .eviction(of: "q")])
+        #expect(machine.record(.evicted("p")).isEmpty)
+        machine.rollout.take(.dropped(.eviction(of: "p")), at: machine.now)
+        machine.pods.removeFirst()
+        #expect(machine.look() == [.record(.gone("p"))])
+        #expect(machine.record(.gone("p")) == [.eviction(of: "r")])
+    }
+
+    @Test func `the default budget lets one pod of a workload go at a time`() {
+        var machine = StateMachineHarness(pods: .web(on: "a", "a")).begun()
+        #expect(machine.record(.cordoned(node: "a")).count == 1)
+    }
+
+    @Test(arguments: [[], [Waiver.agreed(.spentBudget, "shop/web")]])
+    func `beside a broken pod one leaves at a time, the next once as many are healthy as before`(waivers: [Waiver]) {
+        let pods: [Pod] = .web(on: "a", "a") + [.named("broken", on: "b", ready: false)]
+        var machine = StateMachineHarness(pods: pods) { $0.waivers = waivers }.begun { $0.workloads[0].replicas = 3 }
+        #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
+        #expect(machine.record(.evicted("p")).isEmpty)
+        machine.pods[0] = .named("next", on: "c", ready: false)
+        machine.look()
+        #expect(machine.record(.gone("p")).isEmpty)
+        machine.pods[0].ready = true
+        #expect(machine.look() == [.eviction(of: "q")])
+    }
+
+    /// Members of a StatefulSet may need a majority, and the last healthy pod of a Deployment is all that serves.
+    @Test(arguments: [("StatefulSet", 2), ("Deployment", 1)])
+    func `no pod leaves beside a broken one that is missed`(kind: String, healthy: Int) {
+        let id = WorkloadID.shop(kind, "db")
+        var machine = StateMachineHarness(
+            pods: (1...3).map { .named("db-\($0)", on: $0 == 1 ? "a" : "b", ready: $0 <= healthy) }
+        )
+        for index in 0..<3 { machine.pods[index].workload = id }
+        machine.workloads = [Workload(id: id, replicas: 3)]
+        machine.look()
+        #expect(machine.record(.admitted(healthy, of: id), .cordoned(node: "a")).isEmpty)
+    }
+
+    @Test(arguments: [("rook-ceph-exporter", true), ("rook-ceph-osd", false)])
+    func `a pod that its operator makes for the node asks for no room`(app: String, isHelper: Bool) {
+        var pod = Pod.named("p", on: "a")
+        (pod.labels, pod.nodeSelector) = (["app": app], ["kubernetes.io/hostname": "a"])
+        var machine = StateMachineHarness(pods: [pod]) { $0.defaultBudget = .count(0) }.begun()
+        #expect(machine.record(.cordoned(node: "a")) == (isHelper ? [.eviction(of: "p")] : []))
+    }
+
+    // MARK: Two workloads of one pod each behind one Service
+
+    private let partners: [WorkloadID] = [.shop("StatefulSet", "x"), .shop("StatefulSet", "y")]
+
+    /// - Parameter homes: where the pods run; nil where one has no place.
+    @discardableResult private func look(at homes: [String?], _ machine: inout StateMachineHarness) -> [RunEffect] {
+        machine.pods = zip(partners, homes).map { .named("\($0.name)-0", on: $1, of: $0) }
+        machine.workloads = partners.map { Workload(id: $0, replicas: 1) }
+        for workload in partners { machine.partners[workload] = partners }
+        return machine.look()
+    }
+
+    /// - Parameter waiting: how many pods of `x` have no other place than their node.
+    private func admission(waiting: Int? = nil) -> RunEvent {
+        let healthy = zip(partners, [waiting, nil]).map { WorkloadHealth(workload: $0, healthy: 1, waiting: $1) }
+        return .waveAdmitted(wave: 1, healthy: healthy)
+    }
+
+    @Test func `the second partner leaves once the first is back`() {
+        var machine = StateMachineHarness([["a", "b"]])
+        let next = RunEffect.eviction(of: "y-0", from: "b")
+        look(at: ["a", "b"], &machine)
+        #expect(machine.record(admission(), .cordoned(node: "a"), .cordoned(node: "b")) == [.eviction(of: "x-0")])
+        machine.record(.evicted("x-0"))
+        let early = look(at: [nil, "b"], &machine) + machine.record(.gone("x-0"))
+        let late = look(at: ["c", "b"], &machine)
+        #expect(!early.contains(next) && late.contains(next))
+    }
+
+    @Test(arguments: [1, nil]) func `on one node nobody stays for a partner that waits for that node`(waiting: Int?) {
+        var machine = StateMachineHarness()
+        look(at: ["a", "a"], &machine)
+        #expect(machine.record(admission(waiting: waiting), .cordoned(node: "a")) == [.eviction(of: "x-0")])
+        machine.record(.evicted("x-0"))
+        look(at: [nil, "a"], &machine)
+        #expect(machine.record(.gone("x-0")) == (waiting == nil ? [] : [.eviction(of: "y-0")]))
+    }
+
+    @Test func `a node is not asked for while the partner of its pod has still to leave its own`() {
+        var machine = StateMachineHarness([["a"], ["b"], ["c"]]) { $0.pace = .eager }
+        look(at: ["a", "b"], &machine)
+        #expect(machine.record(admission()).invitations == [["c"]])
+    }
+}

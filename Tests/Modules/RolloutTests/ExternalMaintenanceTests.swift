@@ -1,0 +1,57 @@
+import ClusterModel
+import Planning
+import Rollout
+import Testing
+
+/// Colleagues who do something of their own while a campaign runs, and waves that have no proof.
+struct ExternalMaintenanceTests {
+    @Test func `a node that a colleague has cordoned waits for the others, and is skipped in the end`() {
+        var machine = StateMachineHarness([["a"], ["b"]], steps: [])
+        machine.nodes[0].unschedulable = true
+        #expect(machine.look() == [.prove(wave: 1)])
+        machine.record(.replanned(reason: "a is cordoned", waves: ["b", "a"].map { .init(rounds: 1, nodes: [$0]) }))
+        machine.admit(1)
+        machine.record(.emptied("b") + [.verified(node: "b"), .uncordoned(node: "b")])
+        let skip = RunEvent.skipped(node: "a", reason: "was cordoned by somebody else meanwhile, and is left as it is")
+        #expect(machine.record(.waveFinished(wave: 1)) == [.record(skip)])
+        #expect(machine.record(skip) == [.record(.waveFinished(wave: 2))])
+    }
+
+    @Test func `a node that somebody needs for a time is held until then by the clock, also after that was set back`() {
+        let end = StateMachineHarness.start + .seconds(60 - 600)
+        var early = StateMachineHarness { $0 = $0.ahead(by: .seconds(600)) }
+        early.nodes[0].foreignWork = ExternalMaintenance(by: "Kim", sign: MaintenanceHold.annotation, stage: .holding)
+        early.nodes[0].foreignWork?.until = end
+        var late = early
+        #expect(early.look(after: .seconds(59)) == [.record(.skipped(node: "a", because: .held(until: end)))])
+        #expect(late.look(after: .seconds(60)) == [.prove(wave: 1)])
+    }
+
+    /// What comes of a first wave that has had no proof for its whole time.
+    private func unproven(_ machine: StateMachineHarness) -> (waves: [PlannedWave], reason: String, halts: Bool) {
+        var machine = machine
+        machine.look()
+        #expect(machine.look(after: .seconds(901)).isEmpty, "its proof is still being made")
+        return switch machine.handle(.unproven(wave: 1, reason: "web is spent")).first {
+        case .record(.replanned(let reason, let waves))?: (waves, reason, false)
+        case .record(.halted(let reason, _))?: ([], reason, true)
+        default: ([], "", false)
+        }
+    }
+
+    @Test func `a wave that cannot be proven lets the others go first`() {
+        let (waves, reason, _) = unproven(StateMachineHarness([["a"], ["b"]], pods: .web(on: "b", "c")))
+        #expect(waves.map(\.nodes) == [["b"], ["a"]])
+        #expect(reason.hasSuffix(", and comes last now: web is spent"), "\(reason)")
+    }
+
+    @Test func `workers of an upgrade that cannot be proven let the others go first that go to the same version`() {
+        var machine = StateMachineHarness([["a"], ["b"], ["c"]], pods: .web(on: "b", "c")) {
+            for (index, text) in ["1.35", "1.35", "1.36"].enumerated() { $0.waves[index].version = Version(text) }
+        }
+        let waves = unproven(machine).waves
+        #expect(waves.map(\.nodes) == [["b"], ["a"], ["c"]] && waves.map(\.version) == ["v1.35", "v1.35", "v1.36"])
+        machine.nodes[0].labels = ["node-role.kubernetes.io/control-plane": ""]
+        #expect(unproven(machine).halts, "no worker goes before the control plane")
+    }
+}

@@ -1,0 +1,51 @@
+import Rollout
+import Testing
+
+/// What is done on all nodes before the first of them leaves service.
+struct NodePreparationTests {
+    /// It has asked for the preparation of all nodes.
+    private func machine(_ waves: [[String]] = [["a"], ["b"]], leader: String? = nil) -> StateMachineHarness {
+        var machine = StateMachineHarness(waves, pods: .web(on: "b", "c")) {
+            ($0.prepares, $0.leader) = (Set(waves.joined()), leader)
+        }
+        #expect(machine.look() == waves.joined().map { RunEffect.prepare(node: $0) })
+        return machine
+    }
+
+    private func prepared(_ node: String) -> RunEvent { .prepared(node: node, steps: []) }
+
+    @Test func `no wave is proven before all nodes are prepared`() {
+        var machine = machine([["a"], ["b", "c"]])
+        #expect(machine.record(prepared("c"), prepared("a")).isEmpty)
+        #expect(machine.record(prepared("b")) == [.prove(wave: 1)])
+    }
+
+    @Test func `a node on which nothing is to be done stays in service, and nobody misses it`() {
+        var machine = machine()
+        machine.record(.skipped(node: "a", because: .notNeeded))
+        #expect(machine.record(prepared("b")) == [.record(.waveFinished(wave: 1))])
+        #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
+        #expect(SkipReason.notNeeded.code.leavesNothingToDo)
+    }
+
+    @Test func `a node that cannot be prepared does not hold the others up`() {
+        var machine = machine()
+        #expect(machine.record(.failed(.waiting, "disk is full"), prepared("b")) == [.record(.waveFinished(wave: 1))])
+        machine.record(.waveFinished(wave: 1))
+        #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: disk is full")])
+    }
+
+    @Test func `nothing goes on without the node that the others follow`() {
+        var (failing, skipping) = (machine(leader: "a"), machine(leader: "a"))
+        #expect(failing.record(prepared("b"), .failed(.waiting, "disk is full")) == [.halt("a: disk is full")])
+        let skip = RunEvent.skipped(node: "a", because: .cordoned(by: nil))
+        let words = "a, which the other nodes follow, was cordoned by somebody else meanwhile, and is left as it is"
+        #expect(skipping.record(prepared("a"), prepared("b"), skip) == [.halt(words)])
+    }
+
+    @Test func `a resumed run prepares only what is not prepared`() {
+        var machine = machine()
+        machine.record(prepared("a"), .nodeFailed(node: "b", phase: .waiting, reason: "disk is full"))
+        #expect(machine.record(.halted(reason: "x"), .resumed) == [.prepare(node: "b")])
+    }
+}

@@ -1,0 +1,46 @@
+import ClusterModel
+import Rollout
+import Testing
+
+/// A node that leaves for good, and whose machine is said to be off.
+struct PoweredOffNodeTests {
+    /// Up to the node's cordon.
+    private func evacuating() -> StateMachineHarness {
+        var machine = StateMachineHarness(steps: [], pods: .web(on: "a", "b")) { $0.returnsNodes = false }
+        (machine.nodes[0].ready, machine.pods[0].ready) = (false, false)
+        machine.record(.declaredOff(node: "a", proof: "by the word of ops"))
+        machine = machine.begun()
+        #expect(machine.record(.cordoned(node: "a")) == [.evacuate(node: "a")])
+        #expect(machine.rollout.isEvacuating("a"))
+        return machine
+    }
+
+    @Test func `its pods are not asked to leave but removed without it, and it has no service`() {
+        var machine = evacuating()
+        #expect(machine.look(after: .seconds(1)).isEmpty, "that is under way")
+        machine.pods.removeFirst()
+        #expect(machine.look().isEmpty, "also once the pods are gone, but the volumes are not")
+        #expect(machine.record(.evacuated(node: "a")) == [.record(.verified(node: "a"))])
+        #expect(machine.record(.verified(node: "a")) == [.record(.retired(node: "a"))])
+    }
+
+    @Test func `one that reports again is drained like any other`() {
+        var machine = evacuating()
+        (machine.nodes[0].ready, machine.pods[0].ready) = (true, true)
+        #expect(machine.look() == [.eviction(of: "p")])
+        #expect(!machine.rollout.isEvacuating("a"))
+        machine.record(.evicted("p"))
+        machine.nodes[0].ready = false
+        #expect(machine.look().isEmpty, "it may only have lost its network, while its pods still write")
+    }
+
+    @Test func `a run that is told to stop lets go of it first, and knows later that it is off`() {
+        var machine = evacuating()
+        #expect(machine.record(.interrupted).isEmpty)
+        #expect(!machine.rollout.isEvacuating("a"))
+        #expect(machine.handle(.dropped(.evacuate(node: "a"))) == [.uncordon(node: "a")])
+        machine.record(.uncordoned(node: "a"), .halted(reason: "interrupted"), .resumed)
+        machine.admit(1)
+        #expect(machine.record(.cordoned(node: "a")) == [.evacuate(node: "a")])
+    }
+}

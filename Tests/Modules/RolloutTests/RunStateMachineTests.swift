@@ -1,0 +1,133 @@
+import ClusterModel
+import Planning
+import Rollout
+import Testing
+
+/// The machine as tables of events and effects: no I/O, no clock, no waiting.
+struct RunStateMachineTests {
+    @Test func `nothing is done before the cluster was seen, and a wave begins with its proof and nothing else`() {
+        var machine = StateMachineHarness(pods: .web(on: "a", "b"))
+        #expect(machine.handle(.tick).isEmpty)
+        #expect(machine.look() == [.prove(wave: 1)])
+        #expect(machine.look().isEmpty, "the proof is under way")
+    }
+
+    @Test func `a proof that does not hold is asked for again only after a pause`() {
+        var machine = StateMachineHarness(pods: .web(on: "a", "b"))
+        machine.look()
+        #expect(machine.handle(.unproven(wave: 1)).isEmpty)
+        #expect(machine.handle(.tick, after: .seconds(1)).isEmpty)
+        #expect(machine.handle(.tick, after: .seconds(2)) == [.prove(wave: 1)])
+    }
+
+    /// RabbitMQ's operator allows a week for the end of a broker, and a drain lasts half an hour at most.
+    @Test func `a pod that has a week to end does not make a wave too long for its window`() {
+        let window = MaintenanceWindow(days: Set(0...6), start: 0, end: 120, zone: .utc)
+        var machine = StateMachineHarness(pods: .web(on: "a", "b")) { $0.windows = WindowSchedule([window]) }
+        machine.pods[0].gracePeriod = 604_800
+        #expect(machine.look() == [.prove(wave: 1)])
+    }
+
+    @Test func `no pod leaves before every node of the wave is cordoned`() {
+        var machine = StateMachineHarness([["a", "b"]], pods: .web(on: "a", "c"))
+        machine.look()
+        #expect(Set(machine.admit(1)) == [.cordon(node: "a"), .cordon(node: "b")])
+        #expect(machine.record(.cordoned(node: "a")).isEmpty)
+        #expect(machine.record(.cordoned(node: "b")).contains(.eviction(of: "p")))
+    }
+
+    @Test func `a refused pod is asked for again only after its pause`() {
+        var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a")])
+        #expect(machine.record(.refused("p", until: machine.now + .seconds(10))).isEmpty)
+        #expect(machine.handle(.tick, after: .seconds(9)).isEmpty)
+        #expect(machine.handle(.tick, after: .seconds(2)) == [.eviction(of: "p")])
+    }
+
+    @Test func `a node that comes back is drained once its pods are gone`() {
+        var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a"), .evicted("p")])
+        machine.showsCordons = false
+        machine.pods.removeFirst()
+        #expect(machine.look() == [.record(.gone("p"))])
+        #expect(machine.record(.gone("p")) == [.record(.drained(node: "a"))])
+    }
+
+    @Test func `a failed step keeps the node cordoned and halts the run`() {
+        var machine = StateMachineHarness(pods: .web(on: "b", "c")).begun(.emptied())
+        let report = StepReport(name: "patch", outcome: .failed, failure: "exit status 3")
+        machine.record(.stepFinished(node: "a", step: 0, report: report))
+        #expect(machine.record(.failed(.servicing, "exit status 3")) == [.halt("a: exit status 3")])
+        #expect(machine.rollout.cordonedNodes == ["a"])
+    }
+
+    @Test func `an interrupted run gives back the nodes whose service has not begun`() {
+        var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a"), .evicted("p")])
+        #expect(machine.record(.interrupted) == [.uncordon(node: "a")])
+        #expect(machine.record(.uncordoned(node: "a")) == [.haltOnRequest])
+        #expect(machine.rollout.cordonedNodes.isEmpty)
+    }
+
+    @Test func `a run ends when its last wave is whole again`() {
+        var machine = StateMachineHarness(pods: .web(on: "b", "c")).begun(.serviced)
+        #expect(machine.record(.verified(node: "a")) == [.uncordon(node: "a")])
+        #expect(machine.record(.uncordoned(node: "a")) == [.record(.waveFinished(wave: 1))])
+        #expect(machine.record(.waveFinished(wave: 1)) == .end)
+    }
+
+    // MARK: From a journal
+
+    private func replayed(_ waves: [[String]], _ journal: [RunEvent]) -> StateMachineHarness {
+        var machine = StateMachineHarness(waves, pods: .web(on: "b", "c"))
+        machine.replay([.admitted(2)] + journal)
+        return machine
+    }
+
+    /// Of a wave of two, `a` was being served when the run was stopped, and `b` had gone back.
+    private let halfBegun: [RunEvent] = [
+        .cordoned(node: "a"), .cordoned(node: "b"), .drained(node: "a"), .interrupted, .uncordoned(node: "b"),
+    ]
+    private let newPlan = RunEvent.replanned(
+        reason: "less room",
+        waves: ["c", "b"].map { .init(rounds: 1, nodes: [$0]) }
+    )
+
+    @Test func `replaying a journal never repeats a step that is done`() {
+        var machine = replayed([["a"]], .serviced + [.resumed])
+        machine.showsCordons = false
+        #expect(machine.look() == [.record(.verified(node: "a"))])
+    }
+
+    @Test func `a run interrupted in mid-wave proves and serves the nodes that it had given back`() {
+        var machine = replayed([["a", "b"]], halfBegun + [.patched(), .verified(node: "a"), .uncordoned(node: "a")])
+        machine.replay([.halted(reason: "interrupted"), .resumed])
+        #expect(machine.look() == [.prove(wave: 1)])
+        #expect(machine.rollout.waveToProve?.nodes == ["b"])
+        #expect(machine.admit(1) == [.cordon(node: "b")])
+    }
+
+    @Test func `a node that was begun with goes on while the others of its wave wait for their proof`() {
+        var machine = replayed([["a", "b"], ["c"]], halfBegun + [.resumed])
+        #expect(machine.look() == [.prove(wave: 1), .step(0)])
+    }
+
+    @Test func `a new plan for the rest keeps the node that was begun with`() {
+        var machine = replayed([["a", "b"], ["c"]], halfBegun + [.resumed, newPlan])
+        #expect(machine.rollout.outline.waves.map(\.nodes) == [["a", "c"], ["b"]])
+        #expect(machine.look().contains(.step(0)))
+    }
+
+    /// At the eager pace `a` is done before its wave is, and the run was paused then.
+    @Test func `a new plan for the rest serves no node again that is done`() {
+        var machine = replayed([["a", "b"], ["c"]], .served())
+        machine.replay([.recovered(node: "a"), .interrupted, .resumed, newPlan])
+        #expect(machine.rollout.waveToProve?.nodes == ["c"])
+        #expect(machine.rollout.nodes["a"]?.phase == .recovered)
+    }
+
+    @Test func `a node that somebody gives back after the run keeps its state`() {
+        var machine = replayed([["a", "b"]], .emptied("a") + .emptied("b"))
+        machine.replay([.retired(node: "a"), .nodeFailed(node: "b", phase: .servicing, reason: "exit status 3")])
+        machine.replay([.finished, .uncordoned(node: "a"), .uncordoned(node: "b")])
+        #expect(machine.rollout.nodes.mapValues(\.phase) == ["a": .returned, "b": .failed])
+        #expect(machine.rollout.cordonedNodes.isEmpty)
+    }
+}

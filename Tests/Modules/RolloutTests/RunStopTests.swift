@@ -1,0 +1,93 @@
+import ClusterModel
+import Rollout
+import Testing
+
+/// What becomes of nodes whose service has ended or begun when a run stops.
+struct RunStopTests {
+    private let knock = RunEffect.knock(gate: "driver", place: .node("a"))
+    private let closed = RunEvent.gateClosed(gate: "driver", place: .node("a"), reason: "no driver")
+
+    /// Node `a` is served, and its gate has not opened yet.
+    private func served(_ last: RunEvent...) -> StateMachineHarness {
+        StateMachineHarness { $0.gates = GateNames(nodes: ["driver"]) }.begun(.serviced + last)
+    }
+
+    @Test func `a run that is told to stop gives no node back before its gate has opened`() {
+        var machine = served(.interrupted)
+        #expect(machine.record(.verified(node: "a")) == [knock])
+        #expect(machine.record(closed) == [.haltOnRequest])
+        #expect(machine.rollout.cordonedNodes == ["a"])
+    }
+
+    @Test func `a run that is hurried leaves such a node for later`() {
+        var machine = served(.interrupted, .hurried)
+        #expect(machine.record(.verified(node: "a")) == [.haltOnRequest])
+    }
+
+    @Test func `an abort asks the gate again, and leaves the node out where it stays closed`() {
+        var machine = served(.verified(node: "a"), closed, .halted(reason: "no driver"))
+        #expect(machine.record(.aborting(by: "kim")) == [knock])
+        var open = machine
+        #expect(open.record(.gateOpened(gate: "driver", place: .node("a"))) == [.uncordon(node: "a")])
+        #expect(machine.record(closed) == [.record(.aborted)])
+        #expect(machine.rollout.nodes["a"]?.remark?.contains("no driver") == true)
+    }
+
+    @Test func `a node that could not be given back before its service still gets it`() {
+        var machine = StateMachineHarness().begun()
+        #expect(machine.record(.interrupted, .cordoned(node: "a")) == [.uncordon(node: "a")])
+        #expect(machine.record(.failed(.returning, "may not be uncordoned")) == [.haltOnRequest])
+        #expect(machine.record(.halted(reason: "interrupted"), .resumed) == [.prove(wave: 1)])
+        #expect(machine.admit(1) == [.cordon(node: "a")])
+    }
+
+    @Test func `after a crash a node that was only being emptied needs a new proof, and goes back without one`() {
+        var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun()
+        #expect(machine.record(.cordoned(node: "a"), .resumed) == [.prove(wave: 1)], "no pod leaves before")
+        var refuted = machine
+        #expect(refuted.handle(.unproven(wave: 1, reason: "cp-2 is not Ready")) == [.uncordon(node: "a")])
+        #expect(machine.admit(1) == [.eviction(of: "p")])
+    }
+
+    @Test func `a node whose machine refuses the login costs the others nothing, and is named at the end`() {
+        var machine = StateMachineHarness([["a"], ["b"]]).begun()
+        let reason = SkipReason.unreachable("login refused")
+        #expect(machine.record(.skipped(node: "a", because: reason)) == [.record(.waveFinished(wave: 1))])
+        #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
+        #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: \(reason.text)")])
+    }
+
+    @Test func `a run that is resumed is not given up any more`() {
+        var machine = StateMachineHarness([["a"], ["b"]]).begun(.served())
+        machine.record(.waveFinished(wave: 1), .aborting(by: "kim"), .halted(reason: "a is not back"), .resumed)
+        #expect(machine.record(.interrupted) == [.haltOnRequest])
+    }
+
+    @Test func `nodes that were drained ahead are not all serviced at once after a crash`() {
+        let nodes = ["a", "b", "c"]
+        var machine = StateMachineHarness([nodes]) {
+            ($0.maxOut, $0.drainAhead, $0.pace, $0.maxFailures) = (.count(1), .count(2), .eager, 2)
+        }.begun(nodes.map(RunEvent.cordoned) + nodes.map(RunEvent.drained))
+        let services = machine.record(.resumed) + machine.look()
+        #expect(services == [.step(0)])
+        #expect(machine.record(.failed(.servicing, "exit status 1")) == [.step(0, on: "b")], "it holds no place")
+    }
+
+    /// Why an abort leaves node `a` cordoned, which has the first of its two steps behind it when these events come.
+    private func reasonToLeave(after events: [RunEvent]) -> String? {
+        var machine = StateMachineHarness(steps: ["patch", "restart"]).begun()
+        machine.replay(.serviced + events)
+        for case .record(.left(_, let reason)) in machine.record(.aborting(by: "kim")) { return reason }
+        return nil
+    }
+
+    @Test func `a step counts as begun only if the process may have died in it`() {
+        let done = "step 1 of 2, “patch”, is done and has no undo"
+        let half = "step 2 of 2, “restart”, may be half done and has no undo"
+        let stop: [RunEvent] = [.interrupted, .hurried, .halted(reason: "interrupted")]
+        #expect(reasonToLeave(after: stop) == done)
+        #expect(reasonToLeave(after: stop + [.aborting(by: "kim")]) == done, "that abort died")
+        #expect(reasonToLeave(after: [.interrupted, .hurried]) == half)
+        #expect(reasonToLeave(after: stop + [.resumed]) == half)
+    }
+}

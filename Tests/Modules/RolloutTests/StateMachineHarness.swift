@@ -1,0 +1,192 @@
+import ClusterModel
+import Planning
+import Rollout
+
+/// A machine under test, with a small cluster that the test changes as it likes.
+///
+/// Whatever tells it something returns what is to be done now, without the moments to come back at.
+struct StateMachineHarness {
+    static let start = Instant(milliseconds: 1_000_000)
+    static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
+
+    var rollout: RunStateMachine
+    var nodes = ["a", "b", "c"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
+    var pods: [Pod]
+    var budgets: [DisruptionBudget] = []
+    var workloads = [Workload(id: web, replicas: 2)]
+    var partners: [WorkloadID: [WorkloadID]] = [:]
+    /// What API servers are at, by node, as far as their pods tell.
+    var servers: [String: Version] = [:]
+    /// False where the cluster does not show yet what the run has cordoned.
+    var showsCordons = true
+    private(set) var now = Self.start
+
+    init(
+        _ waves: [[String]] = [["a"]],
+        steps: [String] = ["patch"],
+        pods: [Pod] = [],
+        _ change: (inout RunSpec) -> Void = { _ in }
+    ) {
+        var outline = RunSpec(
+            waves: zip(1..., waves).map { Wave(number: $0, rounds: 1, nodes: $1, moves: []) },
+            steps: Dictionary(uniqueKeysWithValues: Set(waves.joined()).map { ($0, steps) })
+        )
+        change(&outline)
+        (rollout, self.pods) = (RunStateMachine(outline), pods)
+    }
+
+    /// With its first wave admitted, and these events behind it.
+    ///
+    /// - Parameter change: makes the cluster what it is at the first look.
+    func begun(
+        _ events: [RunEvent] = [],
+        _ change: (inout StateMachineHarness) -> Void = { _ in }
+    ) -> StateMachineHarness {
+        var machine = self
+        change(&machine)
+        machine.look()
+        machine.admit(1)
+        machine.record(events)
+        return machine
+    }
+
+    @discardableResult mutating func handle(
+        _ input: RunStateMachine.Input,
+        after duration: Duration = .zero
+    ) -> [RunEffect] {
+        now = now + duration
+        return rollout.handle(input, at: now).filter { if case .wake = $0 { false } else { true } }
+    }
+
+    /// Tells the machine of the cluster as it is, `after` more time.
+    @discardableResult mutating func look(after duration: Duration = .zero) -> [RunEffect] {
+        var cluster = Cluster(nodes: nodes.map(cordoned), pods: pods, workloads: workloads, budgets: budgets)
+        (cluster.serverBehaviours, cluster.partners) = (servers, partners)
+        return handle(.observed(cluster), after: duration)
+    }
+
+    /// As the run has left it.
+    private func cordoned(_ node: Node) -> Node {
+        guard showsCordons, rollout.nodes[node.name]?.isCordoned == true, !node.unschedulable else { return node }
+        var node = node
+        (node.unschedulable, node.cordonOwner) = (true, "run-1")
+        return node
+    }
+
+    /// Tells the machine of events that the journal holds by now; what it wants after the last of them.
+    @discardableResult mutating func record(_ events: [RunEvent]) -> [RunEffect] {
+        events.map { handle(.recorded($0)) }.last ?? []
+    }
+
+    @discardableResult mutating func record(_ events: RunEvent...) -> [RunEffect] { record(events) }
+
+    /// As a new process reads its journal: nothing is decided on the way.
+    mutating func replay(_ events: [RunEvent]) { for event in events { rollout.apply(event, at: now) } }
+
+    /// - Parameter waiting: how many pods have no other place than their node.
+    @discardableResult mutating func admit(_ wave: Int, waiting: Int? = nil) -> [RunEffect] {
+        let health = WorkloadHealth(workload: Self.web, healthy: pods.count(where: \.isHealthy), waiting: waiting)
+        return record(.waveAdmitted(wave: wave, healthy: [health]))
+    }
+
+    /// Admits a wave of one node without pods, and takes it to its end.
+    @discardableResult mutating func play(wave: Int, on node: String) -> [RunEffect] {
+        admit(wave)
+        return record(.served(node) + [.waveFinished(wave: wave)])
+    }
+}
+
+extension Pod {
+    /// Its name is its UID too.
+    static func named(
+        _ name: String,
+        on node: String?,
+        ready: Bool = true,
+        of workload: WorkloadID = StateMachineHarness.web,
+        _ change: (inout Pod) -> Void = { _ in }
+    ) -> Pod {
+        var pod = Pod(id: .shop(name), uid: name, labels: ["app": "web"], node: node, workload: workload)
+        (pod.phase, pod.ready) = (node == nil ? .pending : .running, ready && node != nil)
+        pod.owner = OwnerReference(kind: workload.kind == "Deployment" ? "ReplicaSet" : workload.kind, name: "web-1")
+        change(&pod)
+        return pod
+    }
+}
+
+extension [Pod] {
+    /// The two pods `p` and `q` of the workload `web`.
+    static func web(on first: String, _ second: String) -> [Pod] { [.named("p", on: first), .named("q", on: second)] }
+}
+
+extension PodID {
+    static func shop(_ name: String) -> PodID { PodID(namespace: "shop", name: name) }
+}
+
+extension WorkloadID {
+    static func shop(_ kind: String, _ name: String) -> WorkloadID { .init(kind: kind, namespace: "shop", name: name) }
+}
+
+extension Waiver {
+    static func agreed(_ rule: Finding.Rule, _ subject: String, for time: Duration = .seconds(3600)) -> Waiver {
+        Waiver(rule: rule, subject: subject, reason: "agreed", expires: StateMachineHarness.start + time)
+    }
+}
+
+// The node is `a` wherever none is named.
+
+extension RunEvent {
+    static func admitted(_ healthy: Int, of workload: WorkloadID = StateMachineHarness.web) -> RunEvent {
+        .waveAdmitted(wave: 1, healthy: [WorkloadHealth(workload: workload, healthy: healthy)])
+    }
+
+    static func evicted(_ pod: String, from node: String = "a") -> RunEvent {
+        .evictionAdmitted(node: node, pod: .shop(pod), uid: pod)
+    }
+
+    static func refused(_ pod: String, until moment: Instant) -> RunEvent {
+        .evictionRefused(node: "a", pod: .shop(pod), uid: pod, reason: "needs 1, has 1", retryAt: moment)
+    }
+
+    static func gone(_ pod: String, from node: String = "a") -> RunEvent {
+        .podGone(node: node, pod: .shop(pod), uid: pod)
+    }
+
+    static func patched(_ node: String = "a") -> RunEvent {
+        .stepFinished(node: node, step: 0, report: StepReport(name: "patch", outcome: .done))
+    }
+
+    static func failed(_ phase: NodePhase, _ reason: String) -> RunEvent {
+        .nodeFailed(node: "a", phase: phase, reason: reason)
+    }
+}
+
+extension [RunEvent] {
+    static func emptied(_ node: String = "a") -> [RunEvent] { [.cordoned(node: node), .drained(node: node)] }
+
+    /// Up to the end of its first step.
+    static let serviced: [RunEvent] = [.cordoned(node: "a"), .drained(node: "a"), .patched()]
+
+    /// From its cordon to its return.
+    static func served(_ node: String = "a") -> [RunEvent] {
+        emptied(node) + [.patched(node), .verified(node: node), .uncordoned(node: node)]
+    }
+}
+
+extension RunEffect {
+    static func eviction(of pod: String, from node: String = "a") -> RunEffect {
+        .evict(node: node, pod: .shop(pod), uid: pod)
+    }
+
+    static func step(_ step: Int, on node: String = "a") -> RunEffect {
+        .perform(node: node, step: step, rebootedFrom: nil)
+    }
+    static func halt(_ reason: String) -> RunEffect { .record(.halted(reason: reason)) }
+    static let haltOnRequest = RunEffect.record(.halted(reason: "interrupted", code: .interrupted))
+}
+
+extension [RunEffect] {
+    static let end: [RunEffect] = [.record(.finished), .conclude(.finished)]
+
+    /// The nodes of each invitation.
+    var invitations: [[String]] { compactMap { if case .invite(let nodes, _) = $0 { nodes } else { nil } } }
+}

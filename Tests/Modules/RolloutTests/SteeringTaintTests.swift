@@ -1,0 +1,59 @@
+import ClusterModel
+import Planning
+import Rollout
+import Testing
+
+struct SteeringTaintTests {
+    private let waves = [["a"], ["b"], ["c"]]
+    private let written = RunEvent.steering(nodes: ["b", "c"])
+    private let marking = RunEffect.steer(nodes: ["b", "c"], mark: ["b", "c"], unmark: [])
+
+    private func marked(_ nodes: String...) -> RunEvent { .steered(nodes: nodes, trouble: nil) }
+
+    @Test func `nodes to come are written down and marked before the first proof, and unmarked before their wave`() {
+        var machine = StateMachineHarness(waves) { $0.steers = true }
+        #expect(machine.look() == [.record(written)])
+        #expect(machine.record(written) == [marking])
+        #expect(machine.handle(.tick).isEmpty, "the marks are being set")
+        #expect(machine.record(marked("b", "c")) == [.prove(wave: 1)])
+        #expect(machine.play(wave: 1, on: "a") == [.steer(nodes: ["c"], mark: [], unmark: ["b"])])
+        #expect(machine.record(marked("c")) == [.prove(wave: 2)])
+        #expect(machine.play(wave: 2, on: "b") == [.steer(nodes: [], mark: [], unmark: ["c"])])
+        machine.admit(3)
+        #expect(machine.record(.served("c") + [marked(), .waveFinished(wave: 3)]) == .end)
+    }
+
+    @Test func `a halt waits until the marks are gone`() {
+        var machine = StateMachineHarness(waves) { $0.steers = true }
+        machine.look()
+        machine.record(written, marked("b", "c"), .admitted(0), .interrupted, .cordoned(node: "a"))
+        #expect(machine.record(.uncordoned(node: "a")) == [.steer(nodes: [], mark: [], unmark: ["b", "c"])])
+        #expect(machine.record(marked()) == [.haltOnRequest])
+    }
+
+    @Test(arguments: [false, true])
+    func `a run that was killed amid marking sets the marks again, and knows all of them`(isConfirmed: Bool) {
+        var machine = StateMachineHarness(waves) { $0.steers = true }
+        machine.replay(isConfirmed ? [written, marked("b", "c"), .resumed] : [written, .resumed])
+        #expect(machine.look() == [marking])
+        machine.record(marked("b", "c"), .interrupted)
+        #expect(machine.rollout.marks == ["b", "c"])
+    }
+
+    @Test func `who does not steer marks nothing`() {
+        var machine = StateMachineHarness(waves)
+        #expect(machine.look() == [.prove(wave: 1)])
+        #expect(machine.rollout.marks.isEmpty)
+    }
+
+    @Test func `nodes that have their turn anew in a later hop are not marked for it`() {
+        let hops = zip(waves, ["1.31", "1.31", "1.32"]).enumerated().map { number, hop in
+            Wave(number: number + 1, rounds: 1, nodes: hop.0, moves: [], version: Version(hop.1))
+        }
+        #expect(PendingMaintenanceTaintTargets.nodes(of: hops, at: 0) == ["b"])
+        #expect(
+            PendingMaintenanceTaintTargets.nodes(of: hops, at: 1).isEmpty
+                && PendingMaintenanceTaintTargets.nodes(of: hops, at: 3).isEmpty
+        )
+    }
+}

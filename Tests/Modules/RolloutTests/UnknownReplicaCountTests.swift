@@ -1,0 +1,127 @@
+import ClusterModel
+import Planning
+import Rollout
+import Testing
+
+/// Workloads whose controllers nobody reads: as many pods are wanted as there were.
+struct UnknownReplicaCountTests {
+    private let kafka = WorkloadID.shop("StrimziPodSet", "kafka")
+
+    private func pod(_ name: String, uid: String? = nil) -> Pod {
+        .named(name, on: ["p": "a", "q": "b", "r": "c"][name], of: kafka) { $0.uid = uid ?? name }
+    }
+
+    /// One pod on each of three nodes, which leave one after another; the first wave is admitted.
+    private func machine() -> StateMachineHarness {
+        var machine = StateMachineHarness([["a"], ["b"]], pods: ["p", "q", "r"].map { pod($0) })
+        machine.look()
+        machine.record(.admitted(3, of: kafka))
+        return machine
+    }
+
+    /// Whether a proof would find that the node may leave.
+    private func mayLeave(_ node: String, _ machine: StateMachineHarness) throws -> Bool {
+        let cluster = try #require(machine.rollout.view).picture
+        let campaign = PlanRequest(purpose: .service, nodeNames: [node])
+        let planner = Planner(
+            cluster: cluster,
+            policy: MaintenancePolicy(),
+            campaign: campaign,
+            createdAt: StateMachineHarness.start
+        )
+        return planner.plan().waves.count == 1
+    }
+
+    @Test func `a wave ends only once the pod that it has taken is there again`() throws {
+        var machine = machine()
+        #expect(try mayLeave("b", machine))
+        machine.record(.cordoned(node: "a"), .evicted("p"))
+        machine.pods.removeFirst()
+        machine.look()
+        machine.record(.gone("p"))
+        #expect(try !mayLeave("b", machine))
+        #expect(machine.record(.drained(node: "a"), .patched(), .verified(node: "a"), .uncordoned(node: "a")).isEmpty)
+        #expect(machine.look(after: .seconds(120)).isEmpty)
+        machine.pods.append(pod("p", uid: "next"))
+        #expect(machine.look() == [.record(.waveFinished(wave: 1))])
+        #expect(try mayLeave("b", machine))
+    }
+
+    /// Of two pods on the node the first has left, and the second stays for now.
+    private func halfEmptied(kind: String) -> StateMachineHarness {
+        let id = WorkloadID.shop(kind, "cart")
+        var machine = StateMachineHarness(pods: ["p", "q"].map { .named($0, on: "a", of: id) })
+        machine.look()
+        #expect(machine.record(.admitted(2, of: id), .cordoned(node: "a")) == [.eviction(of: "p")])
+        machine.record(.evicted("p"))
+        machine.pods.removeFirst()
+        // A CloneSet makes the next pod while the old one ends, the others only after that.
+        if kind == "CloneSet" { machine.pods.append(.named("r", on: nil, of: id)) }
+        machine.look()
+        #expect(machine.record(.gone("p")).isEmpty)
+        return machine
+    }
+
+    @Test(arguments: ["CloneSet", "StrimziPodSet", "InstanceSet", "StatefulSet"])
+    func `the default budget also holds where nobody can read how many pods are wanted`(kind: String) {
+        _ = halfEmptied(kind: kind)
+    }
+
+    /// Nobody knows whether its controller ever makes a pod again.
+    @Test func `an unknown controller has a minute to make a pod again before the next one leaves`() {
+        var machine = halfEmptied(kind: "VitessShard")
+        #expect(machine.look(after: .seconds(59)).isEmpty)
+        #expect(machine.look(after: .seconds(1)) == [.eviction(of: "q")])
+    }
+
+    @Test(arguments: [false, true])
+    func `a pod that somebody else has taken is missed for a minute, also if nobody could look`(isBlind: Bool) {
+        var machine = machine()
+        machine.pods.removeLast()
+        machine.handle(isBlind ? .blind(since: machine.now) : .changed(.podGone(.shop("r"), uid: "r")))
+        if isBlind { machine.look() }
+        #expect(machine.record(.cordoned(node: "a")).isEmpty)
+        #expect(machine.handle(.tick, after: .seconds(59)).isEmpty)
+        #expect(machine.handle(.tick, after: .seconds(1)) == [.eviction(of: "p")])
+    }
+
+    @Test func `pods that were replaced between two looks are not given up`() {
+        var machine = machine()
+        machine.pods = ["q", "r"].map { pod($0, uid: "\($0)-next") }
+        machine.look()
+        machine.handle(.tick, after: .seconds(60))
+        machine.record(.evictionAdmitted(node: "b", pod: .shop("q"), uid: "q-next"))
+        machine.handle(.changed(.podGone(.shop("q"), uid: "q-next")), after: .seconds(1))
+        #expect(machine.rollout.view?.expectedPods(of: kafka) == 2)
+    }
+
+    @Test func `a pod that comes back in time is wanted as before`() {
+        var machine = machine()
+        machine.handle(.changed(.podGone(.shop("r"), uid: "r")))
+        machine.handle(.changed(.pod(pod("r", uid: "next"))), after: .seconds(5))
+        #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
+        machine.record(.evicted("p"))
+        machine.handle(.changed(.podGone(.shop("p"), uid: "p")), after: .seconds(1))
+        machine.handle(.tick, after: .seconds(114))
+        #expect(machine.rollout.view?.expectedPods(of: kafka) == 3)
+    }
+
+    /// One pod is missing after the rest, and nobody makes it again.
+    private func resumed(after rest: Duration) -> StateMachineHarness {
+        var machine = StateMachineHarness([["a"], ["b"]], pods: [pod("q"), pod("r")])
+        machine.replay([.admitted(3, of: kafka), .cordoned(node: "a"), .evicted("p"), .gone("p")])
+        machine.replay([.interrupted, .uncordoned(node: "a"), .halted(reason: "interrupted")])
+        machine.rollout.apply(.resumed, at: StateMachineHarness.start + rest)
+        machine.look(after: rest)
+        return machine
+    }
+
+    @Test func `a resumed run misses what it took a short time before, but not for ever`() throws {
+        #expect(try mayLeave("b", resumed(after: .seconds(3600))))
+        var machine = resumed(after: .seconds(60))
+        #expect(try !mayLeave("b", machine))
+        // An autoscaler may have removed it.
+        machine.handle(.tick, after: RunTimeouts().recover - .seconds(60))
+        #expect(try mayLeave("b", machine))
+    }
+}

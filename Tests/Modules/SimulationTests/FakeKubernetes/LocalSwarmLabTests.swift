@@ -1,0 +1,29 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import Simulation
+
+struct LocalSwarmLabTests {
+    @Test func `who is not root is told so, and who lacks a program what to install`() {
+        #expect(LocalSwarmLab.obstacle(user: 1000, path: [])?.contains("need root") == true)
+        let missing = LocalSwarmLab.obstacle(user: 0, path: ["/nowhere"])
+        #expect(missing?.contains("this machine has no dockerd, docker, iptables") == true)
+        #expect(missing?.contains("install docker.io, iptables") == true)
+    }
+
+    @Test func `the scripts are written as they are in the sources, ready to run`() throws {
+        let files = FileManager.default
+        let folder = files.temporaryDirectory.appending(path: "evenkeel-engines-\(UUID().uuidString)").path
+        try files.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        defer { try? files.removeItem(atPath: folder) }
+        try LocalSwarmLab.write(to: folder)
+        let own = Project.file("Sources/Services/Simulation/Demo/Scripts").path
+        let names = try files.contentsOfDirectory(atPath: own).sorted()
+        #expect(try files.contentsOfDirectory(atPath: folder).sorted() == names)
+        for name in names {
+            #expect(files.contents(atPath: "\(folder)/\(name)") == files.contents(atPath: "\(own)/\(name)"))
+            #expect(files.isExecutableFile(atPath: "\(folder)/\(name)"))
+        }
+    }
+}

@@ -1,0 +1,262 @@
+import ClusterModel
+import Execution
+import Planning
+import Rollout
+import Support
+import TestSupport
+import Testing
+
+@testable import Simulation
+
+struct PlanSimulatorTests {
+    /// Expects that every night serves all six nodes in time.
+    ///
+    /// - Returns: the workloads that were missed, each with its share of the nights.
+    @discardableResult private func missed(
+        on cluster: Cluster,
+        waivers: [Waiver] = [],
+        nights count: Int = 5,
+        sourceLocation: SourceLocation = #_sourceLocation
+    ) async -> [String: Double] {
+        let rehearsal = ShopCluster.rehearsal(on: cluster, MaintenancePolicy(maxOut: .count(2), waivers: waivers))
+        let nights = await rehearsal.nights(count)
+        let report = SimulationReport(rehearsal, nights, window: nil)
+        let reason: Comment = "\(report.reason ?? "")"
+        #expect(nights.allSatisfy { $0.end == .done && $0.returns.count == 6 }, reason, sourceLocation: sourceLocation)
+        #expect(report.fits == 1 && report.halted == 0 && report.surelyDone == 6, sourceLocation: sourceLocation)
+        return Dictionary(uniqueKeysWithValues: report.workloads.map { ($0.workload, $0.share) })
+    }
+
+    @Test func `where nothing goes wrong every night ends, and only a single pod is missed`() async {
+        #expect(await missed(on: ShopCluster.cluster(), nights: 10) == ["shop/tool": 1])
+    }
+
+    @Test func `a single pod that starts first is not missed`() async {
+        #expect(
+            await missed(on: ShopCluster.cluster().changing("tool-0") { $0.startsFirst = true }, nights: 10).isEmpty
+        )
+    }
+
+    @Test func `a small snapshot, which has no UIDs, plays like any other`() async {
+        await missed(on: ShopCluster.cluster().changing { $0.uid = "" }, nights: 1)
+    }
+
+    @Test func `one budget for several workloads stops no night`() async {
+        await missed(on: ShopCluster.cluster(under: .minAvailable(.count(5)), apps: ["web", "db"]))
+    }
+
+    @Test func `a budget that counts the pods of a DaemonSet as well stops no night`() async {
+        var cluster = ShopCluster.cluster(under: .minAvailable(.count(8)), apps: ["web", "agent"])
+        let owner = OwnerReference(kind: "DaemonSet", name: "agent")
+        for node in cluster.nodes {
+            let id = PodID(namespace: "shop", name: "agent-\(node.name)")
+            cluster.apply(.pod(Pod(id: id, labels: ["app": "agent"], node: node.name, owner: owner)))
+        }
+        await missed(on: cluster)
+    }
+
+    @Test func `a virtual machine that migrates holds no night up, and nobody misses it`() async {
+        let keeper = DisruptionBudget.ManagingOperator(name: "KubeVirt", deed: "migrates it", movesWhileRunning: true)
+        #expect(
+            await missed(on: ShopCluster.cluster(under: .minAvailable(.count(1)), keptBy: keeper, apps: ["tool"]))
+                .isEmpty
+        )
+    }
+
+    @Test func `an ingress on one node alone is down while that node is serviced`() async {
+        var cluster = ShopCluster.cluster()
+        var pod = Pod(id: PodID(namespace: "shop", name: "ingress-1"), node: "node-6", hostPorts: [HostPort(port: 443)])
+        pod.owner = OwnerReference(kind: "DaemonSet", name: "ingress")
+        pod.workload = WorkloadID(kind: "DaemonSet", namespace: "shop", name: "ingress")
+        cluster.apply(.pod(pod))
+        #expect(await missed(on: cluster) == ["shop/ingress": 1, "shop/tool": 1])
+    }
+
+    @Test(arguments: ["db", "follower"])
+    func `a waived budget stops no night, nor does one of the pod that leads alone`(others: String) async {
+        let end = Instant(milliseconds: 1)
+        let waiver = Waiver(rule: .impossibleBudget, subject: "shop/all", reason: "agreed", expires: end)
+        let cluster = ShopCluster.cluster(under: .maxUnavailable(.count(0)), apps: ["db"])
+        await missed(on: cluster.changing("db-1", "db-2") { $0.labels = ["app": others] }, waivers: [waiver])
+    }
+
+    @Test(arguments: ["tool-0", "tool-9"])
+    func `a pod that is ending stops no night, whether or not the next one is there`(name: String) async throws {
+        var cluster = ShopCluster.cluster()
+        var pod = try #require(cluster.pod(PodID(namespace: "shop", name: "tool-0")))
+        (pod.id.name, pod.uid, pod.terminating) = (name, name, true)
+        cluster.apply(.pod(pod))
+        await missed(on: cluster)
+    }
+
+    @Test func `pods follow the labels of their node to the one that takes its place`() async {
+        var cluster = ShopCluster.cluster().changing("web-0") { $0.nodeSelector = ["pool": "web"] }
+        var old = cluster.nodes[0]
+        old.labels["pool"] = "web"
+        cluster.apply(.node(old))
+        let rehearsal = ShopCluster.rehearsal(of: .replace(node: "node-1", with: "node-6"), on: cluster)
+        let nights = await rehearsal.nights(4)
+        #expect(rehearsal.plan.nodes == ["node-1"] && nights.allSatisfy { $0.end == .done })
+    }
+
+    @Test func `a replacement does not wait for a pod that an operator makes for the old node alone`() async {
+        var cluster = ShopCluster.cluster()
+        let helper = WorkloadID(kind: "Deployment", namespace: "rook-ceph", name: "exporter-1")
+        var pod = Pod(id: PodID(namespace: "rook-ceph", name: "exporter-1"), node: "node-1", workload: helper)
+        (pod.labels, pod.nodeSelector) = (["app": "rook-ceph-exporter"], ["kubernetes.io/hostname": "node-1"])
+        pod.owner = OwnerReference(kind: "ReplicaSet", name: "exporter-1")
+        cluster.apply(.workload(Workload(id: helper, replicas: 1)))
+        cluster.apply(.pod(pod))
+        let rehearsal = ShopCluster.rehearsal(of: .replace(node: "node-1", with: nil), on: cluster)
+        let nights = await rehearsal.nights(2)
+        #expect(rehearsal.plan.nodes == ["node-1"] && nights.allSatisfy { $0.end == .done })
+    }
+
+    @Test func `a pod whose required spread leaves it no place waits for its node`() async {
+        let host = "kubernetes.io/hostname"
+        let nodes = [("node-1", 4_000), ("node-2", 4_000), ("node-3", 3_700 as Int64)].map { name, cpu in
+            Node(name: name, labels: [host: name], allocatable: Resources(cpu: cpu, memory: 8 << 30, pods: 110))
+        }
+        let spread = TopologySpread(maxSkew: 1, topologyKey: host, selector: LabelSelector(matchLabels: ["app": "web"]))
+        let homes = ["web-0": "node-1", "web-1": "node-2", "tool-0": "node-3"]
+        let pods = ShopCluster.cluster().changing { $0.node = homes[$0.id.name] }
+            .changing("web-0", "web-1") { ($0.requests.cpu, $0.topologySpread) = (300, [spread]) }
+            .changing("tool-0") { $0.requests.cpu = 3_600 }.pods.filter { $0.node != nil }
+        let workloads = [
+            Workload(id: ShopCluster.id("web"), replicas: 2), Workload(id: ShopCluster.id("tool"), replicas: 1),
+        ]
+        let cluster = Cluster(nodes: nodes, pods: pods, workloads: workloads)
+        let rehearsal = ShopCluster.rehearsal(on: cluster, MaintenancePolicy(maxOut: .count(1)))
+        #expect(rehearsal.plan.nodes.count == 3)
+        #expect(await rehearsal.nights(5).allSatisfy { $0.end == .done })
+    }
+
+    @Test func `rates are given as shares, and what is none is refused`() throws {
+        let rates = try FaultRates(["failing-step=2%", "dead-node=0%"])
+        #expect(rates[.failingStep] == 0.02 && rates[.deadNode] == 0)
+        #expect(rates[.slowNode] == FaultRates()[.slowNode])
+        for text in ["flood=2%", "failing-step", "failing-step=2", "failing-step=101%"] {
+            #expect(throws: UserError.self, "\(text)") { try FaultRates([text]) }
+        }
+    }
+
+    @Test func `the same seed gives the same nights, and another one others`() async {
+        var rates = FaultRates()
+        rates.failingStep = 0.2
+        let first = await ShopCluster.rehearsal(rates: rates).nights(8)
+        let second = await ShopCluster.rehearsal(rates: rates).nights(8)
+        #expect(first.map(\.returns) == second.map(\.returns) && first.map(\.end) == second.map(\.end))
+        #expect(ShopCluster.rehearsal(rates: rates).night(3).night.returns == first[2].returns)
+        #expect(await ShopCluster.rehearsal(rates: rates, seed: 2).nights(8).map(\.returns) != first.map(\.returns))
+    }
+
+    @Test func `a step that fails stops the night with its reason`() async {
+        var rates = FaultRates.none
+        rates.failingStep = 1
+        let rehearsal = ShopCluster.rehearsal(rates: rates)
+        let report = SimulationReport(rehearsal, await rehearsal.nights(4), window: nil)
+        #expect(report.fits == 0 && report.halted == 1)
+        #expect(report.reason?.contains("exit status 1") == true, "\(report.reason ?? "")")
+    }
+
+    @Test func `a server that is away for a minute, and a slow image, cost time and nothing else`() async {
+        var rates = FaultRates.none
+        (rates.silentServer, rates.slowPod) = (1, 0.3)
+        let nights = await ShopCluster.rehearsal(rates: rates).nights(6)
+        #expect(nights.allSatisfy { $0.end == .done })
+    }
+
+    @Test func `a killed run goes on where it was, a quarter of an hour later`() async {
+        var rates = FaultRates.none
+        rates.killedRun = 1
+        let killed = ShopCluster.rehearsal(rates: rates)
+        let calm = await ShopCluster.rehearsal().nights(6)
+        for (usual, night) in zip(calm, await killed.nights(6)) {
+            #expect(night.end == .done && night.returns.count == 6)
+            #expect(night.length ?? 0 >= usual.length ?? 0)
+        }
+        let nights = (1...6).map { killed.night($0).record.events }
+        let resumed = nights.filter { $0.contains { $0.event == .resumed } }
+        #expect(!resumed.isEmpty)
+        for events in resumed {
+            let served = events.count { if case .stepFinished = $0.event { true } else { false } }
+            #expect(served == 6, "a node is served once")
+        }
+    }
+
+    @Test func `a bad update stops the run after the first nodes`() async {
+        let cost = await ShopCluster.rehearsal().badUpdate(nights: 4)
+        // Two may be out at once.
+        #expect(cost.unnoticed == 0 && (1...2).contains(cost.worst))
+        let careful = MaintenancePolicy(maxOut: .count(2), canary: CanaryPolicy(nodes: 1, soak: .zero))
+        #expect(await ShopCluster.rehearsal(careful, rates: FaultRates()).badUpdate(nights: 4).worst == 1)
+    }
+
+    @Test func `a window that is too short has room for the first waves`() async throws {
+        let rehearsal = ShopCluster.rehearsal()
+        let nights = await rehearsal.nights(20)
+        let half = try #require(nights.compactMap(\.length).max()) / 2
+        #expect(PlanSimulator.isShort(half, for: nights) && !PlanSimulator.isShort(half * 2, for: nights))
+        let part = try #require(await rehearsal.part(within: half, nights: 20))
+        #expect(part.wave < rehearsal.plan.waves.count && part.nodes < 6 && part.fits >= 0.95)
+        let ends = await rehearsal.nights(5, until: part.wave)
+        #expect(ends.allSatisfy { $0.end == .done && $0.returns.count == part.nodes })
+    }
+
+    @Test func `nodes fail at any stage, and several pods of a workload outlive it`() async {
+        let sweep = await ShopCluster.rehearsal().deaths(most: TestThoroughness.cases(9, of: 36))
+        // Six nodes at six stages.
+        #expect(sweep.possible == 36 && sweep.cases == TestThoroughness.cases(9, of: 36))
+        #expect(sweep.harms.isEmpty, "\(sweep.harms)")
+    }
+
+    @Test func `more room, or more nodes out, is tried on the same nights`() async {
+        let remedies = await ShopCluster.rehearsal().remedies(nights: 3)
+        #expect(remedies.map(\.change) == ["one more node like node-6", "--max-out 3"])
+        #expect(remedies.allSatisfy { $0.nights.allSatisfy { $0.end == .done } })
+    }
+
+    private func upgrade(
+        out: Int,
+        rates: FaultRates,
+        judge: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
+    ) -> PlanSimulator {
+        let (target, policy) = (Version(major: 1, minor: 36, patch: 2), MaintenancePolicy(maxOut: .count(out)))
+        var cluster = ShopCluster.cluster()
+        cluster.serverVersion = target
+        return ShopCluster.rehearsal(of: .upgrade(to: target), on: cluster, policy, rates: rates, judgedBy: judge)
+    }
+
+    @Test func `an upgrade brings every node to its version`() {
+        let rehearsal = upgrade(out: 2, rates: .none)
+        let night = rehearsal.night(1).night
+        #expect(rehearsal.plan.nodes.count == 6 && night.end == .done && night.returns.count == 6)
+    }
+
+    @Test func `a rehearsal of default length finds that a deleted node would keep others waiting`() async {
+        let forgetful = await upgrade(out: 1, rates: FaultRates()) { BuggyWaveValidator(judge: $0) }.nights(200)
+        let sound = await upgrade(out: 1, rates: FaultRates()).nights(200)
+        // As long as a wave without a proof waits before others go first, or the run halts.
+        let patience = RunTimeouts().recover / .seconds(1)
+        let kept = zip(forgetful, sound).filter { forgetful, sound in
+            guard let usual = sound.length else { return false }
+            return forgetful.length.map { $0 > usual + patience } ?? true
+        }
+        #expect(!kept.isEmpty)
+    }
+}
+
+/// As the product once judged: it looks for every node that is still to come, and proves nothing where one is gone.
+private struct BuggyWaveValidator: WaveValidator {
+    let judge: any WaveValidator
+
+    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
+    {
+        if let gone = remaining.first(where: { cluster.node($0) == nil }) { return .refuted(reason: "no node \(gone)") }
+        return judge.verdict(on: wave, remaining: remaining, settled: settled, in: cluster)
+    }
+
+    func guests(of request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
+        request.remaining.allSatisfy { cluster.node($0) != nil } ? judge.guests(of: request, in: cluster) : []
+    }
+}

@@ -1,0 +1,36 @@
+import Reporting
+import TestSupport
+import Testing
+
+@testable import Simulation
+
+struct SimulationHTMLRendererTests {
+    @Test func `a share of nights is cut to whole percent, and a whole percent stays`() {
+        for percent in 0...100 { #expect(SimulationTextRenderer.percent(Double(percent) / 100) == "\(percent) %") }
+        #expect(SimulationTextRenderer.percent(0.9999) == "99 %" && SimulationTextRenderer.percent(0.579) == "57 %")
+        #expect(SimulationTextRenderer.percent(0.009) == "less than 1 %")
+    }
+
+    @Test func `the page has both pictures, and is whole without a network`() async {
+        let rehearsal = ShopCluster.rehearsal(rates: FaultRates())
+        let nights = await rehearsal.nights(20)
+        let report = SimulationReport(rehearsal, nights, window: 3600, badUpdate: await rehearsal.badUpdate(nights: 2))
+        let words = SimulationTextRenderer(
+            report,
+            plan: "a<b>.json",
+            command: "evenkeel rehearse a<b>.json",
+            assumptions: "Time: 30 s to 3 min for each round of evictions, 2 min for the playbook on a node, "
+                + "10 s until the workloads have recovered after a wave. Faults: slow-node 1.5 % of nodes, slow-pod 1 % of moves.",
+            width: 100,
+            usesColor: false
+        )
+        let page = SimulationHTMLRenderer(words, nights, of: rehearsal).text
+        #expect(page.contains("a&lt;b&gt;.json") && !page.contains("a<b>"))
+        #expect(!page.contains("http:") && !page.contains("https:") && !page.contains("<script"))
+        let korean = SimulationHTMLRenderer(words, nights, of: rehearsal, language: .ko).text
+        #expect(
+            UntranslatedWordFinder.english(in: korean, names: ["node", "service", "evenkeel", "plan", "canary"]).isEmpty
+        )
+        #expect(page.contains("the window closes") && page.contains("node-1: service"))
+    }
+}

@@ -1,0 +1,113 @@
+import Foundation
+import GRDB
+import Rollout
+import Testing
+
+@testable import Storage
+
+/// What disks and files do to a journal; all with real SQLite files.
+struct JournalDiskFailureTests {
+    private let site = TemporaryStateFolder()
+
+    /// Leaves a closed journal with every event.
+    private func fill() async throws { try await site.begun(JournalExamples.events).close() }
+
+    @Test func `a full disk is one clear line, and what was acknowledged is there afterwards`() async throws {
+        let journal = try await site.begun()
+        try await journal.database.writeWithoutTransaction { db in
+            let pages = try Int.fetchOne(db, sql: "PRAGMA page_count") ?? 0
+            try db.execute(sql: "PRAGMA max_page_count = \(pages + 3)")
+        }
+        var acknowledged: [RunEvent] = []
+        let error = await #expect(throws: HistoryError.self) {
+            for number in 0..<1000 {
+                let event = RunEvent.halted(reason: String(repeating: "x", count: 200) + "\(number)")
+                try await journal.record(event)
+                acknowledged.append(event)
+            }
+        }
+        #expect(acknowledged.count > 3)
+        let text = try #require(error?.description)
+        #expect(text.contains("full") && text.contains("check the free disk space") && !text.contains("\n"), "\(text)")
+        let next = try site.open()
+        #expect(try await next.events() == acknowledged)
+        try await next.record(.resumed)
+    }
+
+    @Test func `a disk that became read-only is one clear line`() async throws {
+        let journal = try await site.begun()
+        try await journal.database.writeWithoutTransaction { try $0.execute(sql: "PRAGMA query_only = 1") }
+        let error = await #expect(throws: HistoryError.self) { try await journal.record(.resumed) }
+        #expect(error?.description.contains("readonly") == true)
+        #expect(try await journal.events().isEmpty)
+    }
+
+    @Test(arguments: [
+        "UPDATE events SET event = replace(event, 'w-1', 'w-3')", "UPDATE events SET at = at + 1",
+        "UPDATE events SET sequence = sequence + 1000", "DELETE FROM events",
+    ])
+    func `an entry that is missing or not as it was written is noticed`(change: String) async throws {
+        try await fill()
+        try site.execute(change + " WHERE kind = 'drained'")
+        for journal in [try site.read(), try site.open()] {
+            let error = try await #require(throws: HistoryError.self) { try await journal.events() }
+            if case .broken(site.file, "r-1", _) = error {} else { Issue.record(error) }
+        }
+    }
+
+    @Test func `an entry of an unknown kind names its place`() async throws {
+        let journal = try await site.begun([.finished])
+        try site.execute(#"UPDATE events SET event = '{"paused":{}}', seal = NULL"#)
+        let error = HistoryError.unreadable(file: site.file, run: "r-1", sequence: 1)
+        await #expect(throws: error) { try await journal.events() }
+    }
+
+    /// One bit each of some hundred bytes all over the file, one at a time: refused in one line, or read as it was written.
+    @Test func `a flipped bit is noticed, or does no harm`() async throws {
+        try await fill()
+        let sound = try Data(contentsOf: URL(filePath: site.file))
+        var refused = 0
+        for place in stride(from: 3, to: sound.count, by: max(1, sound.count / 150)) {
+            try site.damage { bytes in
+                bytes = sound
+                bytes[place] ^= 1 << UInt8(place % 8)
+            }
+            do {
+                let journal = try site.open()
+                if try await journal.runs().map(\.id) == ["r-1"] {
+                    let events = try await journal.events()
+                    #expect(events == JournalExamples.events, "byte \(place)")
+                }
+                try journal.close()
+            } catch let error as HistoryError {
+                refused += 1
+                #expect(!error.description.contains("\n"))
+            }
+        }
+        #expect(refused > 5)
+    }
+
+    @Test func `damaged pages are noticed when they are read`() async throws {
+        try await fill()
+        try site.damage { bytes in for index in 4096..<bytes.count { bytes[index] = 0xA5 } }
+        #expect(throws: HistoryError.damaged(file: site.file)) { try site.read() }
+    }
+
+    @Test func `a file that was cut short is refused`() async throws {
+        try await fill()
+        let sound = try Data(contentsOf: URL(filePath: site.file))
+        for length in [100, 4096, 8192, 20_000] {
+            try site.damage { $0 = sound.prefix(length) }
+            #expect(throws: HistoryError.self, "\(length) bytes") { try site.open() }
+        }
+    }
+
+    @Test func `a file of the first schema is read, goes on, and is sealed from there`() async throws {
+        try await fill()
+        try site.execute("ALTER TABLE events DROP COLUMN seal; DELETE FROM grdb_migrations WHERE identifier LIKE '2 %'")
+        let journal = try site.open()
+        #expect(try await journal.events() == JournalExamples.events)
+        try await journal.record(.resumed)
+        #expect(try await journal.events() == JournalExamples.events + [.resumed])
+    }
+}

@@ -1,0 +1,99 @@
+import ClusterModel
+import Rollout
+
+/// One of each, with text that tries the encoding.
+enum JournalExamples {
+    static let run: RunRecord = run("r-1")
+
+    static func run(_ id: String, at second: Int64 = 0) -> RunRecord {
+        let plan = "{\"kind\": \"Plan\", \"name\": \"it's 50 % – naïve\"}\n"
+        return RunRecord(id: id, startedAt: at(second), startedBy: "ops@bastion", cluster: "customer-a", plan: plan)
+    }
+
+    static let pod = PodID(namespace: "shop", name: "web-0")
+    static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
+    static let database = WorkloadID(kind: "StatefulSet", namespace: "shop", name: "db")
+    private static let failure =
+        StepReport(name: "kernel", outcome: .failed, attempts: 3, output: "\u{1B}[1m\"é\"", failure: "exit 1")
+    private static let steps = [PlaybookStepNamesForNodes(nodes: ["w-1"], steps: ["kernel"])]
+    private static let budget = BudgetID(namespace: "shop", name: "all")
+
+    private static var unattendedHand: RunSession {
+        var hand = RunSession(who: "evenkeel@pod", process: 1, release: "0.1.0", plan: "abc", steps: [])
+        hand.terms = RunStartConditions(windows: ["sat 01:00-05:00 UTC"], maintenance: "os-patch", order: 3)
+        return hand
+    }
+
+    static let events: [RunEvent] = [
+        .waveAdmitted(wave: 1, healthy: [WorkloadHealth(workload: web, healthy: 3)]),
+        .cordoned(node: "w-1"),
+        .evictionRefused(node: "w-1", pod: pod, uid: "u", reason: "it would break\nshop/web", retryAt: at(5)),
+        .evictionAdmitted(node: "w-1", pod: pod, uid: "u"),
+        .podGone(node: "w-1", pod: pod, uid: "u"),
+        .drained(node: "w-1"),
+        .rebooting(node: "w-1", step: 2, bootID: "b"),
+        .stepFinished(node: "w-1", step: 0, report: failure),
+        .stepFinished(node: "w-1", step: 1, report: StepReport(name: "reboot", outcome: .alreadyDone)),
+        .verified(node: "w-1"),
+        .uncordoned(node: "w-1"),
+        .waveFinished(wave: 1),
+        .nodeFailed(node: "w-2", phase: .draining, reason: "30 min are over"),
+        .stopRequested(by: .person, who: "ops@bastion"),
+        .interrupted,
+        .halted(reason: "w-2: 30 min are over", code: nil),
+        .resumed,
+        .finished,
+        .takenUp(
+            by: RunSession(
+                who: "ops@bastion",
+                process: 7,
+                release: "0.1.0",
+                plan: "abc",
+                steps: steps,
+                inputs: ["A": "b"]
+            )
+        ),
+        .takenUp(by: unattendedHand),
+        .held(reason: "not yet"),
+        .hurried,
+        .aborting(by: "ops@bastion"),
+        .undoing(node: "w-1", step: 0),
+        .undone(node: "w-1", step: 0, report: StepReport(name: "kernel", outcome: .done)),
+        .left(node: "w-1", reason: "no undo"),
+        .aborted,
+        .drifted(reason: "w-1 is gone"),
+        .skipped(node: "w-1", reason: "is gone", code: nil),
+        .gateOpened(gate: "errors", place: .wave(2)),
+        .gateClosed(gate: "errors", place: .campaign, reason: "2, not below 1"),
+        .foundOpen(node: "w-1"),
+        .podStarted(node: "w-1", pod: pod),
+        .probeUnavailable(node: "w-1", reason: "no right"),
+        .nodeNotReady(node: "w-1", message: "no status", inMaintenance: false),
+        .nodeReadyAgain(node: "w-1"),
+        .stepNotice(node: "w-1", step: "kernel", text: "a file waits"),
+        .stepRetried(node: "w-1", step: "kernel", failedAttempt: 1, attempts: 3, reason: "exit 1"),
+    ]
+
+    static let effects: [RunEffect] = [
+        .prove(wave: 1),
+        .cordon(node: "w-1"),
+        .evict(node: "w-1", pod: pod, uid: "u"),
+        .perform(node: "w-1", step: 0, rebootedFrom: nil),
+        .perform(node: "w-1", step: 0, rebootedFrom: "b"),
+        .uncordon(node: "w-1"),
+        .undo(node: "w-1", step: 0),
+        .knock(gate: "errors", place: .node("w-1")),
+        .record(.cordoned(node: "w-1")),
+        .wake(at: at(9)),
+        .conclude(.finished),
+        .conclude(.halted(reason: "w-2 failed")),
+        .probe(node: "w-1"),
+    ]
+
+    static let samples: [RunHealthSample] = [
+        RunHealthSample(at: at(1), subject: .workload(web), healthy: 3, wanted: 3),
+        RunHealthSample(at: at(1), subject: .budget(budget), healthy: 4, wanted: 3, workloads: [database, web]),
+        RunHealthSample(at: at(2), subject: .workload(web), healthy: 2, wanted: 3),
+        RunHealthSample(at: at(3), subject: .workload(web), healthy: 2, wanted: 3, observed: false),
+    ]
+}

@@ -1,0 +1,57 @@
+import FoundationEssentials
+import GRDB
+import Storage
+import Testing
+
+struct JournalOpenErrorTests {
+    private let site = TemporaryStateFolder()
+
+    /// Neither a reader nor a writer gets in.
+    private func expectRefusal(_ error: HistoryError, sourceLocation: SourceLocation = #_sourceLocation) {
+        #expect(throws: error, sourceLocation: sourceLocation) { try site.read() }
+        #expect(throws: error, sourceLocation: sourceLocation) { try site.open() }
+        #expect(!error.description.contains("\n"), sourceLocation: sourceLocation)
+    }
+
+    @Test func `a missing file says how to get one`() {
+        let error = #expect(throws: HistoryError.self) { try site.read() }
+        let line = "no runs are recorded in \(site.file): run one first or name another with --state-dir"
+        #expect(error?.description == line)
+        #expect(!FileManager.default.fileExists(atPath: site.file))
+    }
+
+    @Test(arguments: [nil, "CREATE TABLE grdb_migrations (identifier TEXT PRIMARY KEY)"])
+    func `a file that is empty or half made has no runs to read, and can be written`(made: String?) async throws {
+        try Data().write(to: URL(filePath: site.file))
+        if let made { try site.execute(made) }
+        #expect(throws: HistoryError.noRuns(file: site.file)) { try site.read() }
+        #expect(try await site.open().runs().isEmpty)
+    }
+
+    @Test func `a newer schema is refused in one line`() throws {
+        try site.open().close()
+        try site.execute("INSERT INTO grdb_migrations VALUES ('3 from the future')")
+        expectRefusal(.newerSchema(file: site.file))
+        let line = "x was written by a newer evenkeel: use that release, or name another folder with --state-dir"
+        #expect(HistoryError.newerSchema(file: "x").description == line)
+    }
+
+    @Test func `another program's SQLite file is refused and left alone`() throws {
+        try site.execute("CREATE TABLE runs (id TEXT)")
+        expectRefusal(.foreign(file: site.file))
+        let queue = try DatabaseQueue(path: site.file)
+        #expect(try queue.read { try String.fetchAll($0, sql: "SELECT name FROM sqlite_master") } == ["runs"])
+    }
+
+    @Test func `a file that is no SQLite file says so in one line`() throws {
+        try Data(String(repeating: "not a database\n", count: 100).utf8).write(to: URL(filePath: site.file))
+        expectRefusal(.damaged(file: site.file))
+    }
+
+    @Test func `a folder that cannot be made is named`() throws {
+        try Data().write(to: URL(filePath: site.folder + "/file"))
+        let file = site.folder + "/file/state.db"
+        let error = try #require(throws: HistoryError.self) { try SQLiteJournal.open(path: file) }
+        if case .cannotOpen(file, _) = error {} else { Issue.record(error) }
+    }
+}

@@ -1,0 +1,42 @@
+import Foundation
+import Rollout
+import TestSupport
+import Testing
+
+@testable import Storage
+
+/// Records that released programs have left behind; see `Tests/Fixtures/Released`.
+struct OldReleaseJournalTests {
+    private let site = TemporaryStateFolder()
+    static let folders = ["56e6140", "aedf5816"].flatMap { release in
+        ["finished", "killed-once-more", "paused"].map { "\(release)/\($0)" }
+    }
+
+    /// A folder takes the place of the file that SQLite needs beside a log, as if nobody might write there.
+    @Test(arguments: folders, [true, false])
+    func `a released program's record is read, and stays as it is`(name: String, isArchive: Bool) async throws {
+        let file = try copy(name)
+        let files = FileManager.default
+        if isArchive { try files.createDirectory(atPath: file + "-shm", withIntermediateDirectories: false) }
+        let before = ["", "-wal"].map { files.contents(atPath: file + $0) ?? Data() }
+        let journal = try SQLiteJournal.openForReading(path: file)
+        let run = try #require(try await journal.lastRun())
+        #expect(try await journal.events(of: run.id).count > 10)
+        try journal.close()
+        #expect(["", "-wal"].map { files.contents(atPath: file + $0) ?? Data() } == before)
+    }
+
+    @Test(arguments: folders) func `a released program's record is gone on with`(name: String) async throws {
+        let journal = try SQLiteJournal.open(path: copy(name))
+        let run = try #require(try await journal.lastRun())
+        let known = try await journal.events(of: run.id)
+        try await journal.record(.resumed, run: run.id, at: known.last?.at ?? run.startedAt)
+        #expect(try await journal.events(of: run.id).count == known.count + 1)
+    }
+
+    private func copy(_ name: String) throws -> String {
+        let released = Project.file("Tests/Fixtures/Released/\(name)").path
+        try FileManager.default.copyItem(atPath: released, toPath: site.folder + "/state")
+        return site.folder + "/state/journal.sqlite"
+    }
+}

@@ -1,0 +1,136 @@
+import Foundation
+import Rollout
+import Storage
+import TestSupport
+import Testing
+
+/// Runs that several machines had one after another, and whose histories travel.
+struct RunOwnershipChainTests {
+    private let first = TemporaryStateFolder()
+    private let second = TemporaryStateFolder()
+    private let third = TemporaryStateFolder()
+
+    /// It learns from the cluster how the run ended, and that story has no measurements.
+    @Test func `what the first machine has measured stays when another one has ended the run`() async throws {
+        try await first.work([1])
+        let (journal, story) = (try first.open(), [entry(1), entry(2)])
+        try await journal.observe(JournalExamples.samples, run: "r-1")
+        try await journal.note(JournalExamples.run, story: story, of: "other/1", until: at(2))
+        #expect(try await journal.story(of: "r-1") == story)
+        #expect(try await journal.samples(of: "r-1") == JournalExamples.samples)
+    }
+
+    @Test func `a colleague's history completes what was taken over, and harms nobody's`() async throws {
+        try await first.work([1, 2, 3, 4, 5])
+        // The fifth entry never came to the cluster, and the story there is shorter than what was.
+        try await second.takeOver(from: first, story: [4])
+        try await second.work([6, 7])
+        #expect(try await second.story() == [4, 6, 7])
+        for (site, other) in [(second, first), (first, second), (third, second)] { try await site.take(from: other) }
+        for site in [first, second, third] { #expect(try await site.story() == [1, 2, 3, 4, 6, 7]) }
+        // The machine that goes on does so from what it had, and not from what others tell.
+        #expect(try await second.open().events(of: "r-1") == [4, 6, 7].map(entry))
+    }
+
+    @Test func `a run that was taken back in the same folder keeps both of that machine's terms`() async throws {
+        try await first.work([1])
+        try await second.takeOver(from: first, story: [1])
+        try await second.work([2])
+        try await first.takeOver(from: second, story: [2])
+        try await first.work([3])
+        #expect(try await first.story() == [2, 3])
+        try await first.take(from: second)
+        #expect(try await first.story() == [1, 2, 3])
+        #expect(try await first.open().runs() == [JournalExamples.run])
+    }
+
+    @Test func `an imported run is never the one to go on with, however new it is`() async throws {
+        let newer = JournalExamples.run("r-2", at: 3600)
+        try await first.work([])
+        try await second.open().begin(newer)
+        for site in [first, third] { try await site.take(from: second) }
+        let (own, empty) = (try first.open(), try third.open())
+        #expect(try await [own.lastRun(), empty.lastRun()] == [JournalExamples.run, nil])
+        #expect(try await [own.runs(), empty.runs()] == [[JournalExamples.run, newer], [newer]])
+        #expect(try await empty.term(of: "r-2") == nil)
+        // Once it was taken over, it is this machine's.
+        try await own.adopt(newer, story: [entry(1)], from: nil, until: at(1))
+        #expect(try await own.lastRun() == newer)
+    }
+
+    @Test func `a run that somebody removes is missed`() async throws {
+        let journal = try first.open()
+        for id in ["r-1", "r-2", "r-3"] {
+            try await journal.begin(JournalExamples.run(id))
+            try await journal.record(.finished, run: id, at: at(1))
+        }
+        #expect(try await journal.missingRuns() == 0)
+        try journal.close()
+        try first.execute("DELETE FROM events WHERE run = 'r-2'; DELETE FROM runs WHERE id = 'r-2';")
+        try await second.take(from: first)
+        for site in [first, second] { #expect(try await site.open().missingRuns() == 1) }
+    }
+
+    /// What three machines and an empty folder know of a run that goes from hand to hand, while files travel in any order.
+    @Test(arguments: 0..<UInt64(TestThoroughness.cases(3, of: 60)))
+    func `histories that travel in any order tell the same in the end`(seed: UInt64) async throws {
+        var random = SplitMix(seed: seed)
+        let sites = [first, second, third, TemporaryStateFolder()]
+        var (holder, clock, expected) = (0, 1, [Int]())
+        func work() async throws {
+            let entries = (0..<1 + random.below(4)).map { clock + $0 }
+            clock += entries.count
+            expected += entries
+            try await sites[holder].work(entries)
+        }
+        try await work()
+        for _ in 0..<8 {
+            switch random.below(3) {
+            case 0: try await work()
+            case 1:
+                // The last entries of a machine that dies may never have come to the cluster.
+                expected = Array(expected.prefix(max(1, expected.count - random.below(2))))
+                let last = sites[holder]
+                holder = (holder + 1 + random.below(2)) % 3
+                try await sites[holder].takeOver(from: last, story: expected.suffix(2))
+                try await work()
+            default:
+                let (from, to) = (random.below(3), random.below(4))
+                try await sites[to].take(from: sites[from])
+            }
+        }
+        for from in sites + sites { for to in sites where to !== from { try await to.take(from: from) } }
+        for site in sites { #expect(try await site.story() == expected) }
+    }
+}
+
+private func entry(_ number: Int) -> RecordedEvent {
+    RecordedEvent(at: at(Int64(number)), event: .held(reason: "\(number)"))
+}
+
+/// Entries are known by their numbers.
+extension TemporaryStateFolder {
+    /// Goes on with the run, or begins it.
+    fileprivate func work(_ numbers: [Int]) async throws {
+        let journal = try open()
+        if try await journal.lastRun() == nil { try await journal.begin(JournalExamples.run) }
+        for entry in numbers.map(entry) { try await journal.record(entry.event, run: "r-1", at: entry.at) }
+        try journal.close()
+    }
+
+    /// - Parameter story: what the cluster tells of the run.
+    fileprivate func takeOver(from other: TemporaryStateFolder, story: [Int]) async throws {
+        let (term, end) = (try await other.open().term(of: "r-1"), entry(story[story.count - 1]).at)
+        try await open().adopt(JournalExamples.run, story: story.map(entry), from: term, until: end)
+    }
+
+    /// Imports the other one's history, if it has any.
+    fileprivate func take(from other: TemporaryStateFolder) async throws {
+        guard FileManager.default.fileExists(atPath: other.file) else { return }
+        try await take(export(other.open(), nil).0)
+    }
+
+    fileprivate func story() async throws -> [Int] {
+        try await read().events().compactMap { if case .held(let reason) = $0 { Int(reason) } else { nil } }
+    }
+}
